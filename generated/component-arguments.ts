@@ -1340,14 +1340,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 sealUsers: { kind: "list", each: { kind: "text" } },
                 audit: {
                     plain: true,
+                    remedy: 'Give an object, such as { retention: "731d" }, or { enabled: false } to send no log.',
                     kind: "object",
                     of: {
-                        retention: {
-                            required: true,
-                            plain: true,
-                            remedy: 'Give how long entries are kept, for example "400d".',
-                            kind: "text",
-                        },
+                        enabled: { plain: true, kind: "boolean" },
+                        retention: { plain: true, kind: "text" },
                         kmsKeyArn: { kind: "text" },
                     },
                 },
@@ -2547,14 +2544,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         sealUsers: { kind: "list", each: { kind: "text" } },
         audit: {
             plain: true,
+            remedy: 'Give an object, such as { retention: "731d" }, or { enabled: false } to send no log.',
             kind: "object",
             of: {
-                retention: {
-                    required: true,
-                    plain: true,
-                    remedy: 'Give how long entries are kept, for example "400d".',
-                    kind: "text",
-                },
+                enabled: { plain: true, kind: "boolean" },
+                retention: { plain: true, kind: "text" },
                 kmsKeyArn: { kind: "text" },
             },
         },

@@ -15,6 +15,5 @@ const vault = new ProductionVault("vault", {
     },
     administrators: [{ name: "platform", certificateFile: "administrator.pem" }],
     shareHolders: ["alice.asc", "bob.asc", "carol.asc"],
-    cluster: { audit: { retention: "400d" } },
 });
 export const { requests, issuerRequest, shares, shareChange } = vault;

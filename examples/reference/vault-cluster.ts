@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { VaultCluster } from "pulumi-portcullis/vault";
 
 const cluster = new VaultCluster("vault", {
-    mode: "ha", // five nodes, all of them spot instances
+    mode: "ha", // five nodes, four of them spot instances
     binary: { path: "/usr/bin/bao" },
     serverName: "vault.example.org",
     vpcId: "vpc-0a1b2c3d4e5f60718",
@@ -11,7 +11,6 @@ const cluster = new VaultCluster("vault", {
         availabilityZone: `eu-west-3${zone}`,
     })),
     clients: { cidrs: ["10.0.0.0/16"] },
-    audit: { retention: "400d" },
     instanceTypes: ["m7i-flex.large", "m6i.large", "m6a.large", "m5.large"],
     image: { owner: "123456789012", name: "*hardened-ubuntu-*" },
     tls: {

@@ -4,7 +4,7 @@ import { ProductionVault, type ProductionAccessArgs } from "pulumi-portcullis/va
 import * as kubernetes from "./kubernetes"; // Optional: delete that file, and each line here that has its name.
 
 const config = new pulumi.Config();
-const secondRegion = "eu-central-1"; // Choose it before the second run: KMS cannot make a key multi-region later.
+const secondRegion = "eu-central-1";
 const alarms = { topicArn: "arn:aws:sns:eu-west-3:123456789012:alarms" };
 
 const vault = new ProductionVault("example-vault", {
@@ -32,7 +32,6 @@ const vault = new ProductionVault("example-vault", {
         seal: { replicaRegions: [secondRegion] },
         sealUsers: [kubernetes.drillRoleArn],
         telemetry: { cidrs: ["10.0.0.0/16"] },
-        audit: { retention: "400d" },
         alarms,
         upgrades: { snapshotFolder: "snapshots" },
         enableSsm: config.getBoolean("enableSsm"),

@@ -18,6 +18,13 @@ export function hasWayOut({ routes }: RouteTable): boolean {
     return coversInternet(listRanges(routes, EXITS));
 }
 
+/** Returns whether the VPC is known to have no endpoint for the service, and the ranges or a subnet no way to the internet. */
+export function lacksPath(egress: readonly AddressRange[], service: string, network: Network): boolean {
+    const endpoints = network.endpoints?.[service];
+    if (endpoints === undefined || endpoints.interface?.hasPrivateDns === true) return false;
+    return !hasPublicAddress(egress) || network.tables?.every(hasWayOut) === false;
+}
+
 /**
  * Returns one warning for all subnets that have the same fault.
  * @param subject what runs in the subnets, in the plural: "nodes"

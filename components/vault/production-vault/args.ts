@@ -196,7 +196,7 @@ export interface ProductionVaultArgs
     deletionProtection?: boolean;
     /** Further arguments of OfflineAuthority. Default: none. */
     authority?: ProductionAuthorityArgs;
-    /** Further arguments of VaultCluster. Choose `seal` before the second run. Default: none. */
+    /** Further arguments of VaultCluster. Default: none. */
     cluster?: ProductionClusterArgs;
     /** Further arguments of VaultInitialization. Default: none. */
     initialization?: ProductionInitializationArgs;

@@ -185,7 +185,7 @@ export interface VaultClusterArgs extends LockoutArgs {
     ui?: boolean;
     /**
      * IPv4 networks to which nodes may send HTTPS. They must include the AWS endpoints (EC2, KMS, Secrets Manager, Auto
-     * Scaling, and with `audit` CloudWatch Logs) and the hosts of `binary`'s downloads: a change that cuts one off is
+     * Scaling, and CloudWatch Logs for `audit`) and the hosts of `binary`'s downloads: a change that cuts one off is
      * refused. The VPC's range is enough only with an interface endpoint for each service, and no download from the
      * internet. `alarms` also needs CloudWatch. Amazon's DNS and time servers need no rule, but your own do: see
      * "A company's account" in docs/reference/vault-cluster.md. Default: every address, because AWS's public endpoints
@@ -207,7 +207,8 @@ export interface VaultClusterArgs extends LockoutArgs {
     instanceTypes?: string[];
     /**
      * How many nodes are on-demand instances: from 0 to the quorum, for example 3 of 5. All others are spot instances.
-     * If a quorum of nodes is on-demand, the cluster survives any shortage of spot capacity. Default: 0.
+     * One keeps the data if AWS takes all spot instances back. A quorum also keeps serving if they go without notice.
+     * Default: 1 in mode "ha", otherwise 0.
      */
     onDemandBase?: number;
     /**
@@ -220,7 +221,10 @@ export interface VaultClusterArgs extends LockoutArgs {
     image?: ImageSearchArgs | ImageIdArgs | UbuntuImageArgs;
     /** How running nodes get a new image or server version. Default: `pulumi up` replaces them one by one. */
     upgrades?: UpgradesArgs;
-    /** Size of each node's volume in GiB, for the system and the data: 8 to 16384. Default: 20. */
+    /**
+     * Size of each node's root volume in GiB, for the system and the data: 8 to 16384. An image with a larger root
+     * volume keeps its size, and so do an image's other volumes. Default: 20.
+     */
     volumeSize?: number;
     /**
      * ARN of a KMS key for the nodes' volumes, in the cluster's region. Changing it replaces the nodes. Auto Scaling's
@@ -240,8 +244,8 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     autopilot?: AutopilotChoice;
     /**
-     * The seal key: your own, or a multi-region key with replicas. Choose it before the first deployment: a cluster
-     * keeps its key for good. Default: a new key that exists only in the cluster's region.
+     * A seal key of your own, or replicas of the component's. A cluster keeps its key for good. Default: a new
+     * multi-region key, without replicas.
      */
     seal?: SealArgs;
     /**
@@ -252,16 +256,17 @@ export interface VaultClusterArgs extends LockoutArgs {
      */
     sealUsers?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * Keeps the audit log in CloudWatch Logs. Adding or removing it replaces the nodes. With `egressCidrs`, the nodes
-     * must reach that service's endpoint. Default: each node's log is deleted with its instance, and the preview of a
-     * cluster in mode "ha" warns.
+     * How the audit log is kept in CloudWatch Logs, which the nodes must reach. `{ enabled: false }` declines that.
+     * Default: in mode "ha", it is kept for 400 days. In mode "development", it stays on the node.
+     *
+     * @remedy Give an object, such as { retention: "731d" }, or { enabled: false } to send no log.
      */
     audit?: AuditLogArgs;
     /**
      * Reports that the cluster serves no request, that a disk is filling, that fewer nodes are healthy than declared,
      * and that an upgrade failed or stalls. The nodes must reach CloudWatch for the first two. With a CloudTrail
-     * trail, it reports that the seal key is disabled, to be deleted, or has a new policy, grant or replica. With
-     * `audit`, it also reports the use of a root token, and audit entries that do not arrive. Default: no alarms.
+     * trail, it reports that the seal key is disabled, to be deleted, or has a new policy, grant or replica. From
+     * the log of `audit`, it also reports the use of a root token, and audit entries that do not arrive. Default: no alarms.
      */
     alarms?: VaultAlarmsArgs;
     /**
@@ -275,7 +280,7 @@ export interface VaultClusterArgs extends LockoutArgs {
      * Whether to refuse a deployment that would delete or replace the KMS key, the Auto Scaling group or its hooks, the
      * load balancer or its listener, or the DNS record. The group's nodes hold the data, and without the key no node
      * can unseal and no backup can be restored. To delete the cluster, set this to false, run `pulumi up`, and then
-     * destroy. The key and its replicas stay in KMS, except a development cluster's regional key.
+     * destroy. The key and its replicas stay in KMS, except in a development cluster without `seal.replicaRegions`.
      * Default: true.
      */
     deletionProtection?: boolean;

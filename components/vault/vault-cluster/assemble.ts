@@ -17,6 +17,7 @@ import { resolveInstanceTypes } from "./defaults/instance-types";
 import type { createNetwork } from "./resources/network";
 import { provideNodeFiles } from "./resources/node-files";
 import { buildUserData } from "./node/user-data";
+import { listVolumes } from "./node/volumes";
 import { inspectSeal } from "./seal/deployed";
 import { buildGivenKeyTag } from "./seal/given-key";
 import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
@@ -126,6 +127,7 @@ export function createNodes(
     const nodeInputs = {
         plan,
         image,
+        volumes: image.apply((ami) => listVolumes(ami, plan.volumeSize)),
         volumeKeyArn: verifyVolumeKey(context, args.volumeKeyArn, region),
         userData: pulumi
             .all([pulumi.output({ region, kmsKeyArn, tlsSecretArn }), evidence.nodeSettings])

@@ -2,8 +2,9 @@
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { parseDuration } from "../../../provider/shared/duration";
 import { collectFailures, throwIfFailures } from "../../../provider/shared/invalid-args";
+import { sendsAuditLog } from "./audit/schema";
 import { buildInitializationArgs, type ClusterInitialization } from "./initialization";
-import type { PlannedSettings } from "./node/settings";
+import { getNodePaths, type PlannedSettings } from "./node/settings";
 import { buildUserData } from "./node/user-data";
 import { MAX_NAME_LENGTH, type ClusterSettings } from "./schema";
 import { decideSize, type Size } from "./size";
@@ -31,7 +32,9 @@ const LONGEST_ARNS = {
 export function planCluster(name: string, args: ClusterSettings): ClusterPlan {
     const size = decideSize(args);
     const settings = buildNodeSettings(name, args, size);
-    const failures = collectFailures(() => buildUserData({ ...settings, ...LONGEST_ARNS }));
+    const audit = { logGroup: `${name}-audit-0a1b2c3`, file: getNodePaths(settings).audit };
+    const complete = { ...settings, ...LONGEST_ARNS, ...(sendsAuditLog(args) && { audit }) };
+    const failures = collectFailures(() => buildUserData(complete));
     throwIfFailures("VaultCluster", name, failures);
     return {
         ...size,

@@ -24,9 +24,10 @@ import {
     type Destination,
     type Network,
 } from "../../shared/vpc/network";
-import { isOutside, listRouteWarnings } from "../../shared/vpc/routes";
+import { isOutside, lacksPath, listRouteWarnings } from "../../shared/vpc/routes";
 import { warn } from "../../shared/warn";
 import { locateDownload } from "../download-hosts";
+import { sendsAuditLog } from "./audit/schema";
 import { aws } from "./aws";
 import { parseSettings } from "./aws-lookups";
 import type { ClusterContext } from "./context";
@@ -51,9 +52,15 @@ const toService = (name: string, property?: string): Destination => ({
     name,
     ...(property !== undefined && { property }),
 });
+const LOG_SERVICE = toService("logs", "audit");
 /** Nodes boot without these. */
 const TUNNEL_SERVICES = ["ssm", "ssmmessages"].map((name) => toService(name, "enableSsm"));
 const METRICS_SERVICE = toService("monitoring", "alarms");
+/** Nodes boot without the log service too, so nothing else would stop a deployment that loses the audit log. */
+const LOG_FAILURE: CheckFailure = {
+    property: "audit",
+    reason: `Nodes could not reach CloudWatch Logs, so their audit log would be lost. The VPC has no interface endpoint with private DNS for "logs", and \`egressCidrs\` or the subnets' routes allow no way to the internet. Deploy that endpoint, or set \`audit: { enabled: false }\` to keep no log. If this update creates the endpoint, or nodes have another path, ${formatAcceptance([LOG_SERVICE])}`,
+};
 const UNFINISHED_NOTE =
     " If this deployment is still creating the network, the next preview checks it again.";
 const UNKNOWN_EGRESS =
@@ -76,7 +83,7 @@ export async function checkReachability(
     ]);
     const egress = cidrs?.map(parseRange) ?? [EVERY_ADDRESS];
     const destinations = [
-        ...listBootDestinations(args),
+        ...listBootDestinations(args.binary, sendsAuditLog(args)),
         ...(args.enableSsm ? TUNNEL_SERVICES : []),
         ...(args.alarms ? [METRICS_SERVICE] : []),
     ].filter((destination) => !args.assumeReachable.includes(destination.name));
@@ -92,29 +99,39 @@ export async function checkReachability(
         });
         const deployed = readDeployedWayOut(children);
         const isUnfinished = deployed === undefined && (await isNetworkDeclared(parent, args));
-        const { failures, doubts } = reviewEgress({ egress, destinations }, network, deployed, isUnfinished);
+        const unchanged = deployed && coversAllRanges(egress, deployed.egress) ? deployed.destinations : [];
+        // A network that the program is still creating has no path to the other services either.
+        const losesLog =
+            destinations.includes(LOG_SERVICE) &&
+            !unchanged.includes(LOG_SERVICE) &&
+            lacksPath(egress, "logs", network) &&
+            !(isUnfinished && lacksPath(egress, "kms", network));
+        const others = destinations.filter((destination) => !losesLog || destination !== LOG_SERVICE);
+        const { failures, doubts } = reviewEgress(
+            { egress, destinations: others },
+            network,
+            unchanged,
+            isUnfinished,
+        );
         const warnings = [
             ...doubts,
-            ...listRouteWarnings(network, destinations, "nodes"),
+            ...listRouteWarnings(network, others, "nodes"),
             ...listSourceWarnings(network, sources),
         ];
         for (const text of [...reader.listWarnings(), ...(cidrs ? [] : [UNKNOWN_EGRESS])]) warn(text, parent);
         for (const text of warnings) warn(isUnfinished ? text + UNFINISHED_NOTE : text, parent);
-        throwIfFailures("VaultCluster", name, failures);
+        throwIfFailures("VaultCluster", name, losesLog ? [...failures, LOG_FAILURE] : failures);
     });
 }
 
-function listBootDestinations({
-    binary,
-    audit,
-}: {
-    readonly binary: Download & { readonly sealPlugin?: Download };
-    readonly audit?: object | undefined;
-}): Destination[] {
+function listBootDestinations(
+    binary: Download & { readonly sealPlugin?: Download },
+    hasAuditLog: boolean,
+): Destination[] {
     const getUrl = (file?: Download) => (file && "url" in file ? file.url : undefined);
     return [
         ...["kms", "secretsmanager", "ec2", "autoscaling"].map((name) => toService(name)),
-        ...(audit ? [toService("logs", "audit")] : []),
+        ...(hasAuditLog ? [LOG_SERVICE] : []),
         ...locateDownload("binary.url", getUrl(binary)),
         ...locateDownload("binary.sealPlugin.url", getUrl(binary.sealPlugin)),
     ];
@@ -127,10 +144,9 @@ function listBootDestinations({
 function reviewEgress(
     { egress, destinations }: WayOut,
     network: Network,
-    deployed: WayOut | undefined,
+    unchanged: readonly Destination[],
     isUnfinished: boolean,
 ) {
-    const unchanged = deployed && coversAllRanges(egress, deployed.egress) ? deployed.destinations : [];
     const [refused, doubtful] = [new Map<Obstacle, Destination[]>(), new Map<Obstacle, Destination[]>()];
     for (const destination of destinations) {
         const obstacle = findObstacle(egress, destination, network);
@@ -165,7 +181,7 @@ function readDeployedWayOut(children: readonly DeployedChild[]): WayOut | undefi
         .map(({ outputs: { cidrIpv4 } }) =>
             typeof cidrIpv4 === "string" && isRange(cidrIpv4) ? parseRange(cidrIpv4) : EVERY_ADDRESS,
         );
-    return settings && { egress, destinations: listBootDestinations(settings) };
+    return settings && { egress, destinations: listBootDestinations(settings.binary, "audit" in settings) };
 }
 
 /** Returns whether the program declares the subnets or an endpoint. Lookups may then come before the rest exists. */

@@ -97,8 +97,6 @@ const clusterSchema = schemaFor<VaultClusterArgs>()
         subnets: z.array(subnetSchema),
         telemetry: sourcesSchema,
         egressCidrs: egressField.default(["0.0.0.0/0"]),
-        // `sizeRules` has the limit, which depends on `nodes`.
-        onDemandBase: z.custom<number>().default(0),
         upgrades: upgradesSchema.prefault({}),
         // From the minimum for an operating system to the maximum of a gp3 volume.
         volumeSize: integerField(8, 16_384, "Give a whole number of GiB from 8 to 16384.").default(20),

@@ -4,7 +4,7 @@ import { ifKnown, refuseAll, rule } from "../../shared/arguments/rules";
 import type { VaultClusterArgs } from "./args";
 import { getMode } from "./placement";
 
-type SizeArgs = Pick<VaultClusterArgs, "mode" | "nodes" | "autopilot"> & Pick<Size, "onDemandBase">;
+type SizeArgs = Pick<VaultClusterArgs, "mode" | "nodes" | "onDemandBase" | "autopilot">;
 
 export interface Size {
     readonly nodes: ClusterSize;
@@ -23,7 +23,9 @@ export function decideSize(args: SizeArgs): Size {
     const nodes = countNodes(args);
     // Allow one extra instance for each node failure that the cluster tolerates, and at least one.
     const maxInstances = nodes + Math.max(1, nodes - getQuorum(nodes));
-    return { nodes, onDemandBase: args.onDemandBase, maxInstances };
+    // Auto Scaling replaces a node to change its purchase option, which would lose the data of a single one.
+    const { onDemandBase = nodes === 1 ? 0 : 1 } = args;
+    return { nodes, onDemandBase, maxInstances };
 }
 
 /** An invalid count gives the mode's largest, so that the arguments that depend on it cause no follow-on errors. */

@@ -51,7 +51,7 @@ export class VaultCluster extends GateComponent {
     public readonly kmsKeyArn: pulumi.Output<string>;
     /** ARNs of the seal key's replicas, by each region of `seal.replicaRegions`. */
     public readonly kmsReplicaArns: pulumi.Output<Record<string, string>>;
-    /** Name of the log group with the audit log; undefined without `audit`. */
+    /** Name of the log group with the audit log; undefined if the nodes send none. */
     public readonly auditLogGroupName: pulumi.Output<string | undefined>;
     /** ARN of the secret with the nodes' TLS files. */
     public readonly tlsSecretArn: pulumi.Output<string>;

@@ -19,6 +19,7 @@ import type { StackWithHome } from "../../support/shared/releases/stack-record";
 import {
     assertProtectedUntil,
     forceDestroy,
+    isNodeService,
     listChanges,
     upgradeStack,
 } from "../../support/shared/releases/upgrade";
@@ -33,21 +34,24 @@ const CODE_INPUTS: Readonly<Record<string, readonly string[]>> = {
 /** An update of these only changes the state. */
 const STATE_TYPES = /^pulumi:providers:|:AccessRecord$/;
 
-/** 0.6.0 replaces the Vault nodes of these releases, with these steps. */
-const WITH_OLDER_NODES = ["0.4.0", "0.5.0"];
-const NODE_STEPS = /^update .*:(LaunchTemplate|Group|NodeRelease)::|:SecretVersion::\S+-service-version$/;
+/** Today's package replaces the Vault nodes of every release, which changes these resources. */
+const NODE_RESOURCES = /:(LaunchTemplate|Group|NodeRelease)::vault-|:SecretVersion::vault-service-version$/;
 
 const resourceSchema = z.object({
+    urn: z.string(),
     type: z.string(),
     id: z.string().optional(),
     external: z.boolean().optional(),
     inputs: z.record(z.string(), z.unknown()).default({}),
 });
 
-function assertUnchanged(run: RunResult, release: string): void {
+function assertUnchanged(run: RunResult): void {
     const changed = listChanges(run).filter(({ operation, type, urn }) => {
-        if (WITH_OLDER_NODES.includes(release) && NODE_STEPS.test(`${operation} ${urn}`)) return false;
-        return operation !== "update" || !(STATE_TYPES.test(type) || type in CODE_INPUTS);
+        if (isNodeService(urn)) return false;
+        return (
+            operation !== "update" ||
+            !(STATE_TYPES.test(type) || type in CODE_INPUTS || NODE_RESOURCES.test(urn))
+        );
     });
     assert.deepEqual(changed, [], run.stdout);
     assert.doesNotMatch(
@@ -65,11 +69,14 @@ async function assertRefusesLockouts(recorded: GateStack, { stack, home }: Stack
     }
 }
 
-/** Returns the inputs of each object that the stack owns in AWS or Vault, without SSH's code. */
+/** Returns the inputs of each object that the stack owns in AWS or Vault, without SSH's code and Vault's nodes. */
 async function readObjects(stack: EngineStack): Promise<Readonly<Record<string, unknown>>> {
     const state = await stack.exportState({ showSecrets: true });
     const { resources } = z.object({ resources: z.array(resourceSchema) }).parse(state.deployment);
-    const owned = resources.filter(({ type, external }) => /^(aws|vault):/.test(type) && external !== true);
+    const owned = resources.filter(
+        ({ urn, type, external }) =>
+            /^(aws|vault):/.test(type) && external !== true && !NODE_RESOURCES.test(urn),
+    );
     assert.ok(owned.length > 10);
     return Object.fromEntries(
         owned.map(({ type, id = "", inputs }) => [
@@ -108,7 +115,7 @@ describe("the gates of a release", function () {
                     await assertRefusesLockouts(recorded, { stack, home });
 
                     const before = await readObjects(stack);
-                    assertUnchanged(await upgradeStack(stack), release.name);
+                    assertUnchanged(await upgradeStack(stack));
                     assert.deepEqual(await readObjects(stack), before);
                     if (recorded.name === "vault")
                         assert.deepEqual(await signInWithSecretIds(home), [200, 200, 200]);
@@ -127,7 +134,7 @@ describe("the gates of a release", function () {
         for (const recorded of listGateStacks(release)) {
             it(`stay as they are, refuse lock-outs, and go: ${recorded.name} of ${release.name}`, async function () {
                 await withGateStack(this, recorded, async ({ stack, home }) => {
-                    assertUnchanged(await stack.preview({ diff: true }), release.name);
+                    assertUnchanged(await stack.preview({ diff: true }));
                     await assertRefusesLockouts(recorded, { stack, home });
                     await forceDestroy(stack);
                 });

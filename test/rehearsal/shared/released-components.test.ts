@@ -59,17 +59,12 @@ describe("the components of a release", function () {
             });
             assert.deepEqual([refusal, errors], [undefined, []]);
             // Each release has its own program for VaultBackup's jobs, in a ConfigMap that is named after its digest.
-            // Before 0.6.0, its service for the nodes is another version of a secret, which Secrets Manager keeps.
-            const hasOtherService = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"].includes(name);
+            // Its service for the nodes is another version of a secret, which Secrets Manager keeps.
             const removed = steps.filter(
                 ({ operation, resource }) =>
                     /replace|delete/.test(operation) &&
                     !["backup-program", "copied-program", "elsewhere-program"].includes(resource.name) &&
-                    !(
-                        hasOtherService &&
-                        operation === "replace" &&
-                        resource.name.endsWith("-service-version")
-                    ),
+                    !(operation === "replace" && resource.name.endsWith("-service-version")),
             );
             assert.deepEqual(describeSteps(removed), []);
         });

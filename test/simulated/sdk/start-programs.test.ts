@@ -14,6 +14,7 @@ import * as vault from "../../../sdk/vault";
 import { listBlocks, MANUAL, runSource } from "../../support/shared/pages";
 import { createExampleFiles, EXAMPLE_CONFIG } from "../../support/shared/releases/vault-example";
 import { CONFIG, loadExample, RUNNER } from "../components/outscale/account-mfa/production-fixture";
+import { loadReferenceProgram } from "./testing/reference-programs";
 
 const LIMIT = 120_000;
 const HSM_PAGE = "docs/start/cloudhsm.md";
@@ -88,6 +89,14 @@ test(
         const program = loadExample("people/ada.csr", "runners/pulumi.csr");
         const config = { ...CONFIG, keepDefaultRule: true };
         expect(await listWarnings(program, { config, sourceAddress: RUNNER })).toEqual([]);
+    },
+    LIMIT,
+);
+
+test(
+    "examples/reference/vault-cluster.ts",
+    async () => {
+        expect(await listWarnings(await loadReferenceProgram("vault-cluster.ts"), {})).toEqual([]);
     },
     LIMIT,
 );

@@ -15,7 +15,7 @@ export const PRODUCTION_ARGS = {
     binary: { url: "s3://example-artifacts/bao.tar.gz", sha256: "a1".repeat(32) },
     administrators: ["ada", "ben"].map((name) => ({ name, certificateFile: `${name}.pem` })),
     shareHolders: ["alice.asc", "bob.asc", "carol.asc"],
-    cluster: { nodes: 3, audit: { retention: "400d" } },
+    cluster: { nodes: 3 },
 } satisfies ProductionVaultArgs;
 
 export const HOLDER_FILES = {

@@ -20,9 +20,28 @@ import { readRecordings } from "../../support/shared/releases/releases";
 const LIMIT = 120_000;
 /**
  * What differs on purpose. Each has an upgrade step in CHANGELOG.md. A path is "<type> <name> <option>", or
- * "<type> <name> inputs <property>". Nothing here excuses new Vault nodes, or a deleted or renamed resource.
+ * "<type> <name> inputs <property>". Nothing here excuses a deleted or renamed resource, and only `replacesNodes` new
+ * Vault nodes.
  */
-const INTENDED: readonly IntendedDifference[] = [];
+const INTENDED: readonly IntendedDifference[] = [
+    {
+        path: /:LaunchTemplate \S+ inputs (userData|tagSpecifications 1 tags portcullis:release$)|:NodeRelease \S+ inputs content$|-service-version inputs secretString/,
+        reason: "Nodes serve until the balancer has let go of them, and send their audit log by default.",
+        replacesNodes: true,
+    },
+    {
+        path: /:NodeRelease \S+ inputs settings audit$/,
+        reason: 'The audit log of a cluster in mode "ha" outlives its nodes.',
+    },
+    {
+        path: /:Group vault-group inputs mixedInstancesPolicy instancesDistribution onDemandBaseCapacity$/,
+        reason: "One on-demand node keeps the data when all spot capacity is lost.",
+    },
+    {
+        path: /vault-key inputs multiRegion$|vault-(tls|service) inputs kmsKeyId$|vault-role-policy inputs policy json Statement 1 Resource 0$/,
+        reason: "A new seal key can be replicated, and so has another id. A deployed one stays: see seal.test.ts.",
+    },
+];
 
 beforeEach(() => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();
@@ -70,8 +89,14 @@ describe("an intended difference", () => {
         expect(explain(changed, /:Role main inputs path$/)).toMatch("updates or replaces a resource");
     });
 
+    test("excuses new nodes only if it says that it replaces them", () => {
+        const changed = { [NODES]: { inputs: { userData: "b" } } };
+        expect(explain(changed, /./)).toMatch("replaces every user's Vault nodes");
+        const intended = { path: /userData$/, reason: "A safer service.", replacesNodes: true } as const;
+        expect(explainDifferences(released, { ...released, ...changed }, [intended])).toBeUndefined();
+    });
+
     test.each([
-        ["replaces every user's Vault nodes", { [NODES]: { inputs: { userData: "b" } } }],
         ["deletes a resource from", { [ROLE]: undefined }],
         ["under another URN", { [ROLE]: { ...role, parents: "Gate" } }],
         ["that it protected", { [ROLE]: { ...role, protect: undefined } }],

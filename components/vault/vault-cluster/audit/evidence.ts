@@ -6,7 +6,6 @@ import { createRuleContext } from "../../../shared/event-rules";
 import type { ArnScope } from "../../../shared/iam-policies";
 import { checkWhenKnown, createInputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
-import { warn } from "../../../shared/warn";
 import { checkTopicRegion, createKeyAlarms } from "../../key-alarms";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
@@ -22,6 +21,7 @@ import {
 } from "./alarms";
 import { createAuditLog } from "./log-group";
 import { watchNodeMetrics } from "./node-metrics";
+import { sendsAuditLog } from "./schema";
 import { checkKeyRegion } from "../seal/rules";
 
 export interface Evidence {
@@ -48,16 +48,10 @@ export function createEvidence(
     args: VaultClusterArgs,
     parts: ClusterParts,
 ): Evidence {
-    const { audit, alarms } = args;
+    const { alarms } = args;
     const { settings, role, kmsKeyArn } = parts;
-    if (audit === undefined && args.mode === "ha") {
-        warn(
-            'VaultCluster: the audit log stays on each node, and is deleted with its instance. Set audit: { retention: "400d" } to keep it in CloudWatch Logs.',
-            context.parent,
-        );
-    }
     const scope = verifyArgs(context, args, parts.arnScope);
-    const log = audit && createAuditLog(context, audit, scope, role);
+    const log = sendsAuditLog(args) ? createAuditLog(context, args, scope, role) : undefined;
     const resources = log ? [log.policy] : [];
     const alarmContext =
         alarms &&

@@ -11,10 +11,12 @@ import {
 } from "../../../shared/iam-policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
+import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
-import type { AuditLogArgs } from "./args";
 import { parseRetentionDays } from "./schema";
+
+const DEFAULT_RETENTION_DAYS = 400;
 
 export interface AuditLog {
     readonly groupName: pulumi.Output<string>;
@@ -62,7 +64,7 @@ function allowLogKey(scope: ArnScope, kmsKeyArn: string): Statement {
  */
 export function createAuditLog(
     context: ClusterContext,
-    { retention, kmsKeyArn }: AuditLogArgs,
+    { audit: { retention, kmsKeyArn } = {}, adopt }: VaultClusterArgs,
     scope: pulumi.Output<ArnScope>,
     role: Role,
 ): AuditLog {
@@ -77,7 +79,12 @@ export function createAuditLog(
             }),
             tags,
         },
-        { parent, retainOnDelete: true },
+        {
+            parent,
+            retainOnDelete: true,
+            // The state does not have the period of a group that is being imported, which may exceed the default.
+            ...(adopt === true && retention === undefined && { ignoreChanges: ["retentionInDays"] }),
+        },
     );
     const groupName = withMockFallback(group.name, `${name}-audit`);
     const document = pulumi
@@ -91,19 +98,19 @@ export function createAuditLog(
     return { groupName, policy };
 }
 
-/** Returns the retention in days, and warns if it is shorter than the deployed one. */
+/** Returns the retention in days. The default never shortens the deployed one, and an argument that does gets a warning. */
 async function resolveRetention(
     { parent, readChildren }: ClusterContext,
-    retention: string,
+    retention: string | undefined,
 ): Promise<number> {
-    const days = parseRetentionDays(retention);
+    const days = retention === undefined ? DEFAULT_RETENTION_DAYS : parseRetentionDays(retention);
     const deployed = (await readChildren()).find(({ suffix }) => suffix === "audit")?.outputs.retentionInDays;
     // To CloudWatch Logs, 0 means forever.
-    if (typeof deployed === "number" && (deployed === 0 || days < deployed)) {
-        warn(
-            `VaultCluster: audit.retention is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
-            parent,
-        );
-    }
+    if (typeof deployed !== "number" || (deployed !== 0 && deployed <= days)) return days;
+    if (retention === undefined) return deployed;
+    warn(
+        `VaultCluster: audit.retention is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
+        parent,
+    );
     return days;
 }

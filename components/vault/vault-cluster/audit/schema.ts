@@ -1,9 +1,11 @@
-/** Defines the limits of VaultCluster's `audit`. */
+/** Defines the defaults and limits of VaultCluster's `audit`. */
+import { z } from "zod";
 import { tryParseDuration } from "../../../../provider/shared/duration";
 import { RETENTION_DAYS } from "../../../shared/cloudwatch";
 import { kmsKeyArnField } from "../../../shared/arguments/aws-fields";
 import { textField } from "../../../shared/arguments/fields";
 import { schemaFor } from "../../../shared/arguments/schema";
+import type { VaultClusterArgs } from "../args";
 import type { AuditLogArgs } from "./args";
 
 const DAY_MS = 86_400_000;
@@ -13,7 +15,12 @@ export function parseRetentionDays(retention: string): number {
     return (tryParseDuration(retention) ?? 0) / DAY_MS;
 }
 
+export function sendsAuditLog({ mode, audit }: Pick<VaultClusterArgs, "mode" | "audit">): boolean {
+    return audit === undefined ? mode === "ha" : audit.enabled !== false;
+}
+
 export const auditSchema = schemaFor<AuditLogArgs>().fields({
+    enabled: z.boolean().default(true),
     retention: textField(
         (text) => RETENTION_DAYS.includes(parseRetentionDays(text)),
         `CloudWatch Logs only offers certain periods. Use one of ${RETENTION_DAYS.join("d, ")}d.`,

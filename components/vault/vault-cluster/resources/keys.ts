@@ -32,8 +32,8 @@ export interface SealKeyInputs {
 }
 
 /**
- * Creates the seal key and its replicas, unless the user gives a key. Only a development cluster's regional key is
- * deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0066).
+ * Creates the seal key and its replicas, unless the user gives a key. Only a development cluster's key without
+ * `replicaRegions` is deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0066).
  */
 export function createSealKey(
     context: ClusterContext,
@@ -60,10 +60,8 @@ export function createSealKey(
                 );
             }),
         );
-    // A multi-region key stays one without `replicaRegions`, because changing this property replaces the key.
-    const multiRegion = deployedArn.apply(
-        (arn) => replicaRegions !== undefined || isMultiRegionKey(arn ?? "") || undefined,
-    );
+    // A regional key stays one, because changing this property replaces the key.
+    const multiRegion = deployedArn.apply((arn) => arn === undefined || isMultiRegionKey(arn) || undefined);
     const isRetained = args.mode === "ha" || replicaRegions !== undefined;
     const key = new (aws("kms/key").Key)(
         `${context.name}-key`,

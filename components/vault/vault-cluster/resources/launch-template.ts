@@ -20,8 +20,7 @@ export interface LaunchArgs extends NodeInputs {
 
 export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): LaunchTemplate {
     const { image, rollout, volumeKeyArn } = args;
-    const { settings, volumeSize } = args.plan;
-    const version = getServerVersion(settings.binary);
+    const version = getServerVersion(args.plan.settings.binary);
     return new (aws("ec2/launchTemplate").LaunchTemplate)(
         `${context.name}-template`,
         {
@@ -48,19 +47,17 @@ export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): 
                     securityGroups: [args.securityGroupId],
                 },
             ],
-            blockDeviceMappings: [
-                {
-                    // Any other device name would add a second volume, and leave the root volume unencrypted.
-                    deviceName: image.rootDeviceName,
+            blockDeviceMappings: args.volumes.apply((volumes) =>
+                volumes.map(({ deviceName, ...volume }) => ({
+                    deviceName,
                     ebs: {
+                        ...volume,
                         encrypted: "true",
                         ...(volumeKeyArn && { kmsKeyId: volumeKeyArn }),
-                        volumeType: "gp3",
-                        volumeSize,
                         deleteOnTermination: "true",
                     },
-                },
-            ],
+                })),
+            ),
             userData: args.userData,
             tagSpecifications: [
                 { resourceType: "volume", tags: args.nodeTags },

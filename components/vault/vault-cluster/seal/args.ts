@@ -10,8 +10,8 @@ export interface SealArgs {
      */
     kmsKeyArn?: pulumi.Input<string>;
     /**
-     * Creates a multi-region key, with a replica in each of these regions. The list may be empty, and regions can be
-     * added later. `destroy` leaves the key and its replicas in KMS.
+     * The regions that get a replica of the key. Adding one replaces no node. `destroy` leaves the key and its replicas
+     * in KMS. Default: none.
      */
     replicaRegions?: string[];
     /** Ids of other AWS accounts in which a cluster may be sealed by a replica. Default: none. */

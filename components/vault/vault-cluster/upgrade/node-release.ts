@@ -6,9 +6,11 @@ import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { NodeRelease } from "../../../../provider/vault/classes/node-release";
 import { normaliseNodeCertificates } from "../../../../provider/vault/nodes/tls-pem";
 import type { ClusterSettings } from "../schema";
+import { sendsAuditLog } from "../audit/schema";
 import { aws } from "../aws";
 import type { ClusterPlan } from "../plan";
 import { PORTS, type PlannedSettings } from "../node/settings";
+import type { Volume } from "../node/volumes";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import type { Rollout } from "./rollout";
 import type { TaggedContext } from "../../../shared/component-context";
@@ -19,6 +21,7 @@ export interface NodeInputs {
     readonly plan: ClusterPlan;
     /** Encoded in base64. */
     readonly userData: pulumi.Output<string>;
+    readonly volumes: pulumi.Output<Volume[]>;
     readonly volumeKeyArn: pulumi.Output<string> | undefined;
 }
 
@@ -35,19 +38,20 @@ export function shortDigest(data: object): string {
 }
 
 /** Returns a digest of the nodes' user data and volume settings. Callers track the image separately. */
-export function digestNodeInputs({ plan, userData, volumeKeyArn }: NodeInputs): pulumi.Output<string> {
-    return pulumi.output({ userData, volumeKeyArn, volumeSize: plan.volumeSize }).apply(shortDigest);
+export function digestNodeInputs({ userData, volumes, volumeKeyArn }: NodeInputs): pulumi.Output<string> {
+    return pulumi.output({ userData, volumes, volumeKeyArn }).apply(shortDigest);
 }
 
 /** Creates the NodeRelease. It is deployed before the launch template, to snapshot Vault before any upgrade. */
 export function createNodeRelease(
     { name, parent }: TaggedContext,
-    { upgrades, tls, audit }: ClusterSettings,
+    args: ClusterSettings,
     inputs: NodeInputs,
     { region, subnetIds, instanceTypes }: NodePlacement,
     rollout: pulumi.Output<Rollout>,
     dnsRecords: readonly pulumi.Resource[],
 ): pulumi.Resource {
+    const { upgrades, tls } = args;
     const { image, plan, volumeKeyArn } = inputs;
     // A preview names each setting that changes. A cluster's name, product and hooks never do.
     const { clusterName, product, lifecycleHook, joinHook, rolling, ...settings } = plan.settings;
@@ -70,7 +74,7 @@ export function createNodeRelease(
             settings: {
                 ui: "false", // The settings omit `ui` unless it is on, but 0.3.0 and 0.4.0 stored this.
                 ...Object.fromEntries(Object.entries(settings).flatMap(summariseSetting)),
-                audit: String(audit !== undefined),
+                audit: String(sendsAuditLog(args)),
                 subnets: subnetIds.apply((ids) => ids.toSorted().join()),
                 "upgrades.rolling": String(rolling),
                 volumeKeyArn: volumeKeyArn ?? "",

@@ -93,6 +93,19 @@ describe("VaultCluster", () => {
         });
     });
 
+    test.each([
+        [{}, ["retentionInDays"]],
+        [{ retention: "731d" }, undefined],
+    ])("adopt with audit: %j takes these from the imported log group: %j", async (audit, expected) => {
+        let ignored: unknown = "no log group";
+        const observe: pulumi.ResourceTransformation = ({ name, opts }) => {
+            if (name === `${CLUSTER}-audit`) ignored = opts.ignoreChanges;
+            return undefined;
+        };
+        await preview(() => void declare({ adopt: true, audit })({ transformations: [observe] }));
+        expect(ignored).toEqual(expected);
+    });
+
     test("adoptKeyArn imports only the key", async () => {
         expect(await listImports(declare({ adoptKeyArn: KEY_ARN }), { getKey: describeKey() })).toEqual({
             [`${CLUSTER}-key`]: KEY_ID,

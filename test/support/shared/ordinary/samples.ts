@@ -120,7 +120,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     "binary.version": "2.6.2",
     nodes: 7,
     minQuorum: 4,
-    onDemandBase: 1,
+    onDemandBase: 2,
     snapshotFolder: "snapshots",
     iterations: 100_000,
 };

@@ -21,11 +21,18 @@ export function listChanges({ resources }: RunResult): readonly ResourceEvent[] 
     );
 }
 
-/** Previews and deploys. Asserts that neither replaces or deletes a resource, and that the next preview is empty. */
+/** A new service for Vault's nodes is another version of its secret. Secrets Manager keeps the replaced one. */
+export function isNodeService(urn: string): boolean {
+    return /:SecretVersion::\S+-service-version$/.test(urn);
+}
+
+/** Previews and deploys. Asserts that neither replaces or deletes any other resource, and that the next preview is empty. */
 export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
     const [preview, update] = [await stack.preview({ diff: true }), await stack.up({ outputs: false })];
     for (const run of [preview, update]) {
-        const removed = listChanges(run).filter(({ operation }) => /delete|replace/.test(operation));
+        const removed = listChanges(run).filter(
+            ({ operation, urn }) => /delete|replace/.test(operation) && !isNodeService(urn),
+        );
         assert.deepEqual(removed, [], run.stdout);
         assert.doesNotMatch(run.stdout, /Who gets in at .*\d (gain|lose)/);
     }

@@ -49,7 +49,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
             binary.{path,version,url,sha256} binary.sealPlugin.{path,sha256,url} seal.{kmsKeyArn,replicaRegions}
             image.{owner,name,architecture,id,ubuntu,serial} volumeKeyArn privateZoneId adopt adoptKeyArn`,
         inert: `${CHECK} instanceTypes onDemandBase upgrades.{rolling,snapshotFolder,address,wait,nodeTimeout} volumeSize
-            autopilot.{deadServerLastContactThreshold,minQuorum} audit.{retention,kmsKeyArn} alarms.topicArn
+            autopilot.{deadServerLastContactThreshold,minQuorum} audit.{enabled,retention,kmsKeyArn} alarms.topicArn
             deletionProtection tags assumeReachable`,
     },
     VaultInitialization: {

@@ -55,6 +55,20 @@ test("is one on-demand node, and refuses an untyped program that asks for a prod
     expect(existsSync(".vault")).toBe(false);
 }, 60_000);
 
+test("encrypts every volume of its image, and keeps a larger root", async () => {
+    const blockDeviceMappings = [
+        { deviceName: "/dev/sda1", ebs: { volume_size: "30" } },
+        { deviceName: "/dev/sdf", ebs: { volume_size: "15" } },
+    ];
+    const { resources } = await deploy(() => new DevelopmentVault("dev", ARGS), {
+        mocks: { call: ({ token }) => (token.endsWith(":getAmi") ? { blockDeviceMappings } : {}) },
+    });
+    expect(resources.find(({ name }) => name === "dev-template")?.inputs.blockDeviceMappings).toMatchObject([
+        { deviceName: "/dev/sda1", ebs: { volumeSize: 30, encrypted: "true" } },
+        { deviceName: "/dev/sdf", ebs: { volumeSize: 15, encrypted: "true" } },
+    ]);
+}, 60_000);
+
 test("takes an archive for arm64 with the instance type that the refusal asks for", async () => {
     const binary = { ...ARGS.binary, url: "https://example.org/openbao_2.6.2_linux_arm64.tar.gz" };
     const program = (more: object) => () => ({

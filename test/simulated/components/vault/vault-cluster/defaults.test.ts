@@ -7,7 +7,14 @@ import type { VaultClusterArgs } from "../../../../../components/vault/vault-clu
 import { identifyBuild, isNewerBuild } from "../../../../../components/vault/vault-cluster/defaults/ubuntu";
 import { deploy } from "../../../../../sdk/testing";
 import { VaultCluster } from "../../../../../sdk/vault";
-import { clusterArgs, SERVER_NAME, tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
+import {
+    CLUSTER,
+    clusterArgs,
+    SERVER_NAME,
+    tlsFiles,
+} from "../../../../support/vault/cluster/cluster-arguments";
+import { scriptProviders } from "../../../../unit/components/vault/scripted-providers";
+import { describeRunning } from "./running";
 
 type Bag = Record<string, unknown>;
 /** Answers by the name of the function, such as "getAmi". */
@@ -156,6 +163,66 @@ describe("the image", () => {
         expect(isNewerBuild({ ubuntu: "26.04", serial: "20261101" }, build)).toBe(true);
         expect(isNewerBuild({ ...build, serial: "20261201.1" }, build)).toBe(true);
         expect(isNewerBuild(build, build)).toBe(false);
+    });
+});
+
+describe("the volumes", () => {
+    const KEY = "arn:aws:kms:eu-west-3:123456789012:key/0a1b2c3d";
+    const describeDevice = (deviceName: string, size: number) => ({
+        deviceName,
+        ebs: { volume_size: String(size), encrypted: "false", delete_on_termination: "false" },
+    });
+    const getAmi = () => ({
+        blockDeviceMappings: [
+            describeDevice("/dev/sdg", 5),
+            { deviceName: "/dev/sdb", virtualName: "ephemeral0", ebs: {} },
+            describeDevice("/dev/sda1", 30),
+            { deviceName: "/dev/sdc", noDevice: "" },
+            { deviceName: "/dev/sdf", ebs: { volumeSize: "100" } },
+        ],
+    });
+    const listExpected = (rootSize: number, more: Bag = {}) => {
+        const ebs = { encrypted: "true", deleteOnTermination: "true", ...more };
+        return [
+            { deviceName: "/dev/sda1", ebs: { ...ebs, volumeSize: rootSize, volumeType: "gp3" } },
+            { deviceName: "/dev/sdf", ebs: { ...ebs, volumeSize: 100 } },
+            { deviceName: "/dev/sdg", ebs: { ...ebs, volumeSize: 5 } },
+        ];
+    };
+
+    test.each<[string, () => Changes, Bag[]]>([
+        ["the default image", () => ({}), listExpected(30)],
+        [
+            "an image that is searched for",
+            () => ({ image: { owner: "self", name: "own-*" } }),
+            listExpected(30),
+        ],
+        ["a secret id", () => ({ image: { id: pulumi.secret("ami-0a1b2c3d") } }), listExpected(30)],
+        ["a smaller size", () => ({ volumeSize: 8 }), listExpected(30)],
+        ["a larger size", () => ({ volumeSize: 31 }), listExpected(31)],
+        ["a key", () => ({ volumeKeyArn: pulumi.output(KEY) }), listExpected(30, { kmsKeyId: KEY })],
+    ])("are all encrypted, and hold their snapshots, with %s", async (_title, changes, expected) => {
+        const { inputsOf } = await run(changes, { getAmi });
+        expect(inputsOf("template")?.blockDeviceMappings).toEqual(expected);
+    });
+
+    test("are those of the image that a running cluster keeps", async () => {
+        const program = () =>
+            new VaultCluster(CLUSTER, { ...least, subnetIds: ["subnet-a", "subnet-b", "subnet-c"] });
+        const stack = await deploy(program);
+        const { mocks } = scriptProviders({
+            ...describeRunning(stack),
+            getAmi: (inputs) => (readFilter(inputs, "image-id").length > 0 ? getAmi() : {}),
+        });
+        await stack.update(program, { mocks });
+        const template = stack.resources.find(({ name }) => name === `${CLUSTER}-template`);
+        expect(template?.inputs.blockDeviceMappings).toEqual(listExpected(30));
+    });
+
+    test("replace the nodes only if one of them changes", async () => {
+        const digest = async (volumeSize: number) => (await run({ volumeSize }, { getAmi })).release?.content;
+        expect(await digest(25)).toBe(await digest(20));
+        expect(await digest(31)).not.toBe(await digest(20));
     });
 });
 

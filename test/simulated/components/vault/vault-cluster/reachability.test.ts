@@ -54,7 +54,9 @@ beforeAll(async () => {
 });
 useQuietConsole();
 
-const program = (changes: Changes) => () => new VaultCluster("vault", { ...clusterArgs(tls), ...changes });
+/** The log service has rules of its own, so the cluster only sends its audit log where a test says so. */
+const program = (changes: Changes) => () =>
+    new VaultCluster("vault", { ...clusterArgs(tls), audit: { enabled: false }, ...changes });
 async function listWarnings(run: () => Promise<Diagnostics>): Promise<string[]> {
     const { warnings } = await run();
     return warnings.filter((text) => /assumeReachable|not checked, because|not checked yet/.test(text));
@@ -75,12 +77,6 @@ test.each<[string, Changes, Lookups, RegExp]>([
     ],
     ["a mirror on a closed port", download("https://mirror.example.org:8443"), {}, /binary.url: .*port 443/],
     ["a VPC without endpoints", LIMITED, {}, /reach kms, secretsmanager, ec2, autoscaling, which/],
-    [
-        "no endpoint for logs",
-        { ...LIMITED, audit: { retention: "400d" } },
-        withEndpoints(CORE),
-        /reach logs /,
-    ],
     ["S3 behind a gateway", { ...LIMITED, ...S3 }, withEndpoints(CORE), /reach s3 .*gateway endpoint/],
     [
         "endpoints in other subnets",
@@ -232,11 +228,70 @@ test("does not print a secret range", async () => {
     expect(warnings.join()).not.toContain("192.168.7");
 });
 
+describe("the log service", () => {
+    const withDefaultLog = (changes: Changes) => () =>
+        new VaultCluster("vault", { ...clusterArgs(tls), ...changes });
+    const REFUSAL =
+        /audit: Nodes could not reach CloudWatch Logs.*enabled: false.*"logs" to `assumeReachable`/;
+
+    describe.each<[string, Changes, Lookups]>([
+        ["egress within the VPC", LIMITED, {}],
+        ["egress within a company's ranges", { egressCidrs: ["10.0.0.0/8"] }, {}],
+        ["subnets without a default route", {}, withRoutes()],
+        ["subnets behind an internet gateway", {}, withRoutes({ gatewayId: "igw-1" })],
+    ])("with %s", (_title, changes, routes) => {
+        const without = { ...routes, ...withEndpoints(CORE) };
+
+        test("needs an endpoint in a new cluster, and in one that sent no log before", async () => {
+            const { mocks, changed } = script(without);
+            await expect(preview(withDefaultLog(changes), { mocks })).rejects.toThrow(REFUSAL);
+            const stack = await deploy(program(changes));
+            await expect(stack.preview(withDefaultLog(changes), { mocks })).rejects.toThrow(REFUSAL);
+            await expect(stack.update(withDefaultLog(changes), { mocks })).rejects.toThrow(REFUSAL);
+            expect(changed).toEqual([]);
+        });
+
+        test.each<[string, Changes, Lookups]>([
+            ["the endpoint", {}, withEndpoints([...CORE, "logs"])],
+            ["no log", { audit: { enabled: false } }, {}],
+            ["another path", { assumeReachable: ["logs"] }, {}],
+        ])("passes with %s", async (_remedy, remedy, lookups) => {
+            const { mocks } = script({ ...without, ...lookups });
+            const declare = withDefaultLog({ ...changes, ...remedy });
+            expect(await listWarnings(() => preview(declare, { mocks }))).toEqual([]);
+        });
+    });
+
+    test("only warns a cluster that already sends its log", async () => {
+        const stack = await deploy(withDefaultLog({}));
+        const { mocks } = script({ ...withRoutes(), ...withEndpoints(CORE) });
+        expect(await listWarnings(() => stack.preview(withDefaultLog({}), { mocks }))).toEqual([
+            expect.stringContaining("may not reach logs"),
+        ]);
+    });
+
+    test("may be missing from the program's own network only while the other services are too", async () => {
+        const declare = () => {
+            withDefaultLog(LIMITED)();
+            new VpcEndpoint("kms", { vpcId: "vpc-1", serviceName: "com.amazonaws.eu-west-3.kms" });
+        };
+        expect(await listWarnings(() => preview(declare, { mocks: script().mocks }))).toEqual([
+            expect.stringMatching(/logs.*still creating the network/),
+        ]);
+        await expect(preview(declare, { mocks: script(withEndpoints(CORE)).mocks })).rejects.toThrow(REFUSAL);
+    });
+});
+
 describe("a running cluster", () => {
     test("is not cut off from its download", async () => {
         const stack = await deploy(program(GITHUB));
         const { mocks, changed } = script(withEndpoints(CORE));
-        const narrowed = program({ ...GITHUB, egressCidrs: pulumi.output([VPC]), ui: true });
+        const narrowed = program({
+            ...GITHUB,
+            egressCidrs: pulumi.output([VPC]),
+            ui: true,
+            allowLockout: "from-f0171a67",
+        });
         await expect(stack.update(narrowed, { mocks })).rejects.toThrow("could not reach github.com");
         expect(changed).toEqual([]);
     });

@@ -88,11 +88,6 @@ test.each<[string, Changes, RegExp]>([
         /for 3 reasons:(?=.*- nodes: )(?=.*- instanceTypes: )(?=.*- clients\.cidrs\[0\]: )/s,
     ],
     ["another seal key", { seal: { kmsKeyArn: KEY_ARN } }, /manages and would delete/],
-    [
-        "replicas of a regional key",
-        { seal: { replicaRegions: ["eu-west-1"] } },
-        /cannot make a key multi-region/,
-    ],
 ])("refuses %s, with the remedy", async (_title, changes, reason) => {
     const aws = scriptProviders();
     const update = stack.update(declare(changes), aws);

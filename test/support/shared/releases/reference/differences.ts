@@ -14,7 +14,7 @@ const DELETED = "This deletes a resource from every user's stack.";
 const MOVED = "This deletes a resource of every user, and creates it under another URN.";
 const UNPROTECTED = "This lets Pulumi delete a resource that it protected in every user's stack.";
 const LEAKED = "This puts a secret into every user's state in plaintext.";
-const NEVER_INTENDED = [NEW_NODES, DELETED, MOVED, UNPROTECTED, LEAKED];
+const NEVER_INTENDED = [DELETED, MOVED, UNPROTECTED, LEAKED];
 /** The inputs that a node only gets when it starts. */
 const NODE_INPUTS =
     /:LaunchTemplate \S+ inputs|:NodeRelease \S+ inputs (content|image|program)|:SecretVersion \S+-service-version inputs secretString/;
@@ -26,6 +26,8 @@ export interface IntendedDifference {
     /** Matches the path, with a space between its parts. */
     readonly path: RegExp;
     readonly reason: string;
+    /** Set in a release whose upgrade steps begin with the replacement of the Vault nodes. */
+    readonly replacesNodes?: true;
 }
 
 /** Returns undefined if nothing differs but what is intended. */
@@ -36,7 +38,10 @@ export function explainDifferences(
 ): string | undefined {
     const isIntended = (each: Difference): boolean =>
         !NEVER_INTENDED.includes(describeEffect(each)) &&
-        intended.some(({ path }) => path.test(each.path.join(" ")));
+        intended.some(
+            ({ path, replacesNodes = false }) =>
+                path.test(each.path.join(" ")) && replacesNodes === (describeEffect(each) === NEW_NODES),
+        );
     const differences = listDifferences({ path: [], released, today }).filter(
         (each) => !addsSecrets(each) && !isIntended(each),
     );

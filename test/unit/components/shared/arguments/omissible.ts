@@ -111,8 +111,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         instanceTypes onDemandBase image image.owner image.name image.architecture image.ubuntu image.serial
         upgrades upgrades.rolling upgrades.snapshotFolder upgrades.address upgrades.wait
         upgrades.nodeTimeout volumeSize autopilot autopilot.deadServerLastContactThreshold
-        autopilot.minQuorum seal.replicaRegions seal.recoveryAccounts sealUsers audit alarms enableSsm
-        deletionProtection adopt tags allowLockout`,
+        autopilot.minQuorum seal.replicaRegions seal.recoveryAccounts sealUsers audit audit.enabled
+        audit.retention alarms enableSsm deletionProtection adopt tags allowLockout`,
     VaultMonitoring: `clusterName certificates revocationLists secretIds alerts alerts.ruleLabels alerts.labels
         alerts.severity alerts.warningSeverity dashboardLabels deletionProtection`,
     VaultPki: `revocationUrl allowImpersonationOf mount keyAlgorithm signed signed.intermediate keepSigned role

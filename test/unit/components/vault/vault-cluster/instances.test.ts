@@ -40,7 +40,7 @@ test("the Auto Scaling group, whole", () => {
         availabilityZoneDistribution: { capacityDistributionStrategy: "balanced-best-effort" },
         mixedInstancesPolicy: {
             instancesDistribution: {
-                onDemandBaseCapacity: 0,
+                onDemandBaseCapacity: 1,
                 onDemandPercentageAboveBaseCapacity: 0,
                 spotAllocationStrategy: "price-capacity-optimized",
             },
@@ -116,6 +116,7 @@ test("the launch template, whole", async () => {
         telemetry: false,
         kmsKeyArn: KEY_ARN,
         tlsSecretArn: SECRET_ARN,
+        audit: { logGroup: `${CLUSTER}-audit`, file: "/var/log/openbao/audit.log" },
     };
     expect(declared.inputs("template")).toEqual({
         description: "A node of the Vault cluster",
@@ -272,7 +273,7 @@ test("nothing starts before what it needs, and nothing that it needs goes before
         [
             ...["balancer-from-10.0.0.0/16", "balancer-to-node", "node-api-from-balancer"],
             ...["node-api-from-node", "node-api-to-node", "node-cluster-from-node", "node-cluster-to-node"],
-            ...["node-https-to-0.0.0.0/0", "role-policy", "service-version", "tls-version"],
+            ...["node-https-to-0.0.0.0/0", "role-audit", "role-policy", "service-version", "tls-version"],
         ].map((suffix) => `${CLUSTER}-${suffix}`),
     );
 });

@@ -37,7 +37,7 @@ function refusal(changes: Partial<VaultClusterArgs>, name = CLUSTER): Portcullis
 test("what follows from arguments in order", () => {
     expect(plan()).toEqual({
         nodes: 5,
-        onDemandBase: 0,
+        onDemandBase: 1,
         nodeTimeoutMs: 2_700_000,
         maxInstances: 7,
         settings: {

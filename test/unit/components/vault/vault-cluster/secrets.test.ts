@@ -23,6 +23,7 @@ test("the key rotates, is protected, waits the longest before it ends, and has a
         description:
             "Unseals the Vault cluster. Without it, its nodes and backups cannot be read ever again.",
         enableKeyRotation: true,
+        multiRegion: true,
         deletionWindowInDays: 30,
         tags: {},
     });

@@ -31,14 +31,18 @@ test.each([
 });
 
 test.each<[SizeArgs, object]>([
-    [{ mode: "ha" }, { nodes: 5, onDemandBase: 0, maxInstances: 7 }],
+    [{ mode: "ha" }, { nodes: 5, onDemandBase: 1, maxInstances: 7 }],
+    [
+        { mode: "ha", onDemandBase: 0 },
+        { nodes: 5, onDemandBase: 0, maxInstances: 7 },
+    ],
     [
         { mode: "ha", nodes: 3 },
-        { nodes: 3, onDemandBase: 0, maxInstances: 4 },
+        { nodes: 3, onDemandBase: 1, maxInstances: 4 },
     ],
     [
         { mode: "ha", nodes: 7 },
-        { nodes: 7, onDemandBase: 0, maxInstances: 10 },
+        { nodes: 7, onDemandBase: 1, maxInstances: 10 },
     ],
     [
         { mode: "ha", onDemandBase: 3 },

@@ -29,6 +29,7 @@ test("every resource is a child of the component, and there is no other", () => 
     expect(resources.map(({ name, type }) => [name.slice(CLUSTER.length + 1), type]).sort()).toEqual([
         ["access", "pulumi-nodejs:dynamic/shared:AccessRecord"],
         ["api", "aws:lb/targetGroup:TargetGroup"],
+        ["audit", "aws:cloudwatch/logGroup:LogGroup"],
         ["balancer-access", "aws:ec2/securityGroup:SecurityGroup"],
         ["balancer-from-10.0.0.0/16", "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule"],
         ["balancer-to-node", "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"],
@@ -49,6 +50,7 @@ test("every resource is a child of the component, and there is no other", () => 
         ["record", "portcullis:index:VaultClusterRecord"],
         ["release", "pulumi-nodejs:dynamic/vault:NodeRelease"],
         ["role", "aws:iam/role:Role"],
+        ["role-audit", "aws:iam/rolePolicy:RolePolicy"],
         ["role-policy", "aws:iam/rolePolicy:RolePolicy"],
         ["service", "aws:secretsmanager/secret:Secret"],
         ["service-version", "aws:secretsmanager/secretVersion:SecretVersion"],
@@ -75,6 +77,7 @@ test("tags are on everything that takes them, and on the instances", async () =>
         "leave",
         "record",
         "release",
+        "role-audit",
         "role-policy",
         "service-version",
         "tls-check",

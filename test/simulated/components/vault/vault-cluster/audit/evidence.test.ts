@@ -16,7 +16,7 @@ import { declare } from "../../../../../unit/components/vault/vault-cluster/decl
 const topicArn = "arn:aws:sns:eu-west-3:123456789012:ops";
 const FOREIGN_TOPIC = topicArn.replace("eu-west-3", "us-east-1");
 const KEY = "arn:aws:kms:eu-west-3:123456789012:key/0a1b2c3d";
-const BOTH = { audit: { retention: "400d" }, alarms: { topicArn } };
+const ALARMS = { alarms: { topicArn } };
 const OPTIONS = { config: { "aws:region": "eu-west-3" } };
 
 /** As from a misspelt `StackReference.getOutput`. */
@@ -56,17 +56,46 @@ const readUserData = (stack: TestStack): string =>
 const parsePattern = (stack: TestStack, name: string): unknown =>
     JSON.parse(String(inputsOf(stack, name).eventPattern));
 
-test("without them, nothing is added, and only a highly available cluster warns", async () => {
+test("a highly available cluster keeps its audit log for 400 days, without a warning", async () => {
     const stack = await deployCluster(() => ({}));
-    expect(warnings.join()).toContain('is deleted with its instance. Set audit: { retention: "400d" }');
-    expect(stack.outputs.auditLogGroupName).toBeUndefined();
-    expect(JSON.stringify(stack.resources)).not.toMatch(/aws:cloudwatch|cloudwatch:Put|logs:|enabledMetrics/);
-    expect(readUserData(stack)).not.toContain("portcullis-audit");
-    warnings = [];
-    await deployCluster(() => ({ mode: "development" }));
-    await deployCluster(() => BOTH);
-    expect(warnings.join()).not.toContain("audit log");
+    expect(inputsOf(stack, "vault-audit")).toMatchObject({ retentionInDays: 400 });
+    expect(readUserData(stack)).toContain(`"logGroup":"${String(stack.outputs.auditLogGroupName)}"`);
+    expect(warnings).toEqual([]);
 });
+
+test.each<Partial<VaultClusterArgs>>([{ audit: { enabled: false } }, { mode: "development" }])(
+    "with %j, nothing is added, and the component does not warn",
+    async (changes) => {
+        const stack = await deployCluster(() => changes);
+        expect(stack.outputs.auditLogGroupName).toBeUndefined();
+        expect(JSON.stringify(stack.resources)).not.toMatch(
+            /aws:cloudwatch|cloudwatch:Put|logs:|enabledMetrics/,
+        );
+        expect(readUserData(stack)).not.toContain("portcullis-audit");
+        expect(warnings).toEqual([expect.stringContaining("will not show as a stack output")]);
+    },
+);
+
+test("a development cluster can ask for the log", async () => {
+    const stack = await deployCluster(() => ({ mode: "development", audit: {} }));
+    expect(readUserData(stack)).toContain("portcullis-audit");
+});
+
+test.each([
+    ["90d", 400],
+    ["3653d", 3653],
+])(
+    "without its argument, a retention of %s becomes %i days, and no entry is deleted",
+    async (retention, days) => {
+        const keepFor = (audit: VaultClusterArgs["audit"]) => () => {
+            new VaultCluster("vault", { ...clusterArgs(tls), ...(audit && { audit }) });
+        };
+        const stack = await deploy(keepFor({ retention }), OPTIONS);
+        await stack.update(keepFor(undefined));
+        expect(inputsOf(stack, "vault-audit").retentionInDays).toBe(days);
+        expect(warnings).toEqual([]);
+    },
+);
 
 test("warns of a shorter retention, but not of a longer one", async () => {
     const keepFor = (retention: string) => () => {
@@ -109,8 +138,8 @@ test("audit declares a protected log group, to which the nodes may only append",
 
 test("alarms leave the nodes alone, and those for the log need audit", async () => {
     const [plain, watched] = [
-        await deployCluster(() => ({})),
-        await deployCluster(() => ({ alarms: { topicArn } })),
+        await deployCluster(() => ({ audit: { enabled: false } })),
+        await deployCluster(() => ({ audit: { enabled: false }, alarms: { topicArn } })),
     ];
     expect(readUserData(watched)).toBe(readUserData(plain));
     expect(listMonitoring(watched)).toEqual(
@@ -137,7 +166,7 @@ test("alarms leave the nodes alone, and those for the log need audit", async () 
 test.each([3, 5, 7])(
     "one silent node of %i raises the alarm, and one missed heartbeat does not",
     async (nodes) => {
-        const stack = await deployCluster(() => ({ ...BOTH, nodes }));
+        const stack = await deployCluster(() => ({ ...ALARMS, nodes }));
         const alarm = inputsOf(stack, "vault-audit-delayed");
         expect(alarm).toMatchObject({
             period: 300,
@@ -243,13 +272,13 @@ test("rules publish with a role within the boundary, and a failed delivery is an
 
 test("the key's alarm watches the calls that make the key unusable, or change who can use it", async () => {
     const calls = ["DisableKey", "ScheduleKeyDeletion", "PutKeyPolicy", "CreateGrant"];
-    expect(parsePattern(await deployCluster(() => BOTH), "vault-key-alarm")).toMatchObject({
+    expect(parsePattern(await deployCluster(() => ALARMS), "vault-key-alarm")).toMatchObject({
         detail: { eventName: expect.arrayContaining(calls) },
     });
 });
 
 test("the events of a replica are relayed from its region", async () => {
-    const stack = await deployCluster(() => ({ ...BOTH, seal: { replicaRegions: ["eu-central-1"] } }));
+    const stack = await deployCluster(() => ({ ...ALARMS, seal: { replicaRegions: ["eu-central-1"] } }));
     const primary = String(stack.outputs.kmsKeyArn);
     const pattern = {
         detail: {
@@ -265,7 +294,7 @@ test("the events of a replica are relayed from its region", async () => {
 });
 
 test("the nodes depend on their permission and on the alarms, so that a refused destroy leaves both", async () => {
-    const { child } = await declare(tls, BOTH);
+    const { child } = await declare(tls, ALARMS);
     expect(child("group").dependsOn).toEqual(
         expect.arrayContaining(
             [
@@ -282,6 +311,8 @@ test("the nodes depend on their permission and on the alarms, so that a refused 
 
 test.each<[string, () => Partial<VaultClusterArgs>, RegExp]>([
     ["an odd period", () => ({ audit: { retention: "100d" } }), /audit\.retention.*Use one of 1d, 3d/],
+    // The cast stands for a program without types.
+    ["false", () => ({ audit: false as never }), /audit: It has the wrong type.*\{ enabled: false \}/],
     ["no period", () => ({ audit: { retention: "400" } }), /audit\.retention/],
     [
         "an alias",

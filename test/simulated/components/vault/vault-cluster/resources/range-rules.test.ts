@@ -16,7 +16,7 @@ import { declare } from "../../../../../unit/components/vault/vault-cluster/decl
 type Ranges = pulumi.Input<pulumi.Input<string>[]>;
 
 const [A, B, C] = ["10.71.0.0/16", "10.72.0.0/16", "10.73.0.0/16"] as const;
-const assumeReachable = ["kms", "secretsmanager", "ec2", "autoscaling"];
+const assumeReachable = ["kms", "secretsmanager", "ec2", "autoscaling", "logs"];
 // The cast is safe: the SDK's marker stands for a value of any type.
 const unknown = () => pulumi.output(pulumi.unknown as string);
 

@@ -97,8 +97,6 @@ describe("a new cluster", () => {
 
 describe("a deployed cluster", () => {
     test.each<[SealArgs, SealArgs, RegExp]>([
-        [{}, REPLICATED, /cannot make a key multi-region/],
-        [{}, { replicaRegions: [] }, /cannot make a key multi-region/],
         [{}, { kmsKeyArn: OWN }, /Remove seal.kmsKeyArn/],
         [REPLICATED, { kmsKeyArn: OWN }, /Remove seal.kmsKeyArn/],
         [REPLICATED, {}, /replica in eu-central-1 would be deleted/],
@@ -110,6 +108,29 @@ describe("a deployed cluster", () => {
         const { refusal, steps } = await changeSeal(before, after);
         expect(refusal).toMatch(reason);
         expect(describeSteps(steps)).toEqual([]);
+    });
+
+    test.each(["ha", "development"] as const)("in mode %s can replicate its default key", async (mode) => {
+        const { state } = await deploy(() => ({ mode }));
+        const { steps } = await deploy(() => ({ mode, seal: REPLICATED }), state);
+        expect(describeSteps(steps).toSorted()).toEqual([
+            expect.stringMatching(/create.*vault-key-eu-central-1/),
+            "update vault-access history",
+            "update vault-key policy",
+        ]);
+    });
+
+    test("keeps the regional key of an earlier release, and is refused its replica", async () => {
+        const regional: pulumi.ResourceTransformation = ({ type, props, opts }) =>
+            type === "aws:kms/key:Key" ? { props: { ...props, multiRegion: undefined }, opts } : undefined;
+        const { state } = await simulate(new Map(), () => {
+            const args = { ...clusterArgs(tls), deletionProtection: false };
+            new VaultCluster("vault", args, { transformations: [regional] });
+        });
+        const unchanged = await deploy(() => ({}), state);
+        expect([unchanged.refusal, describeSteps(unchanged.steps)]).toEqual([undefined, []]);
+        const { refusal } = await deploy(() => ({ seal: REPLICATED }), state);
+        expect(refusal).toMatch(/cannot make a key multi-region/);
     });
 
     test("gets another replica, and nothing else", async () => {
