@@ -33,7 +33,6 @@ const vault = new ProductionVault("example-vault", {
         sealUsers: [kubernetes.drillRoleArn],
         telemetry: { cidrs: ["10.0.0.0/16"] },
         alarms,
-        upgrades: { snapshotFolder: "snapshots" },
         enableSsm: config.getBoolean("enableSsm"),
     },
     issuer: { workloads: { backup: kubernetes.backup } },

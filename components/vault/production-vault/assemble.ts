@@ -13,7 +13,7 @@ import { VaultAccess } from "../vault-access/vault-access";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
 import type { ProductionSettings } from "./args";
-import type { Folder } from "./folder";
+import { locate, type Folder } from "./folder";
 import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP, listRenewalSteps } from "./next-steps";
 import {
     buildAccessArgs,
@@ -71,6 +71,7 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
         name,
         { ...buildClusterArgs(args), tls },
         { parent, dependsOn: waitForCheck(accepted, undefined) },
+        locate(folder.path, "snapshots"),
     );
     if (args.rebuild === "nodes") {
         inform(REBUILD_STEP, cluster);

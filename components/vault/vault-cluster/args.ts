@@ -90,7 +90,8 @@ export interface UpgradesArgs {
     rolling?: boolean;
     /**
      * A local folder in which a snapshot is saved before nodes are replaced. The save signs in with the administrator's
-     * certificate in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY. If it fails, no node is replaced. Default: no snapshot.
+     * certificate in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY. If it fails, no node is replaced. Default: "snapshots" in a
+     * ProductionVault's `folder`, except in a pipeline, which must name one that it keeps. Without ProductionVault, none.
      */
     snapshotFolder?: string;
     /**

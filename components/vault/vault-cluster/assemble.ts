@@ -22,7 +22,12 @@ import { inspectSeal } from "./seal/deployed";
 import { buildGivenKeyTag } from "./seal/given-key";
 import { createTlsSecret, MOCK_SECRET_ARN } from "./resources/secret";
 import { ClusterRecord } from "./upgrade/record";
-import { digestNodeInputs, shortDigest, createNodeRelease } from "./upgrade/node-release";
+import {
+    digestNodeInputs,
+    shortDigest,
+    createNodeRelease,
+    type ReleaseSettings,
+} from "./upgrade/node-release";
 import { verifySubnets } from "./subnet-change";
 import { getSubnetProperty, resolvePlacement } from "./subnets";
 import { checkReachability } from "./reachability";
@@ -116,7 +121,7 @@ export function createNodeSupport(
 /** Declares the load balancer, its DNS record and the group of nodes, and decides whether the nodes are replaced. */
 export function createNodes(
     context: ClusterContext,
-    args: ClusterSettings,
+    args: ReleaseSettings,
     plan: ClusterPlan,
     parts: Site & NodeSupport & { readonly securityGroups: ReturnType<typeof createNetwork> },
 ) {

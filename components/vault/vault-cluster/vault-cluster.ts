@@ -70,8 +70,16 @@ export class VaultCluster extends GateComponent {
      */
     public readonly initialization: ClusterInitialization;
 
-    /** @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy */
-    constructor(name: string, args: VaultClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+    /**
+     * @param defaultSnapshotFolder only for ProductionVault, whose deployer always has an administrator's certificate
+     * @throws PortcullisError `InvalidInput` that lists every invalid argument with its remedy
+     */
+    constructor(
+        name: string,
+        args: VaultClusterArgs,
+        opts?: pulumi.ComponentResourceOptions,
+        defaultSnapshotFolder?: string,
+    ) {
         // The import option must be passed to `super`, but `findId` needs the nodes' role, so it is assigned later.
         let findId: FindId | undefined = undefined;
         const isAdopting = isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined);
@@ -106,7 +114,8 @@ export class VaultCluster extends GateComponent {
         const lookUpId = createIdFinder(context, parsed, site.inspection, role);
         // The nodes of a rebuilt cluster have a new role.
         findId = withPolicyCheck(context, lookUpId, parsed.allowLockout, "SealOfTheNodes");
-        const { balancer, dnsRecords, group, launched, release } = createNodes(context, parsed, plan, {
+        const settings = { ...parsed, defaultSnapshotFolder };
+        const { balancer, dnsRecords, group, launched, release } = createNodes(context, settings, plan, {
             ...site,
             ...support,
             securityGroups,

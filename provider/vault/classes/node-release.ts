@@ -30,6 +30,7 @@ export interface NodeReleaseArgs {
     /** The cluster to snapshot before nodes are replaced, and the folder to save to. Default: no snapshot. */
     snapshot?: pulumi.Input<{
         folder: pulumi.Input<string>;
+        isDefaultFolder?: pulumi.Input<boolean>;
         address: pulumi.Input<string>;
         serverName: pulumi.Input<string>;
         caCertificatePem: pulumi.Input<string>;

@@ -27,6 +27,10 @@ export interface VaultAccess {
     readonly recoveryToken?: string | undefined;
     /** The value of PORTCULLIS_ADOPT_CLUSTER: a cluster id to accept even if the state records another id. */
     readonly adoptedClusterId?: string | undefined;
+    /** The value of PORTCULLIS_SKIP_SNAPSHOT: the name of a cluster to upgrade without a snapshot. */
+    readonly skippedSnapshot?: string | undefined;
+    /** Whether this machine runs a pipeline's job. */
+    readonly isPipeline?: boolean | undefined;
     /**
      * Creates a client that connects on its first call. Trusts VAULT_CACERT if `target` has no CA certificate.
      * @param identity the certificate to present instead of the configured one
@@ -43,6 +47,17 @@ const SETTING_NAMES = {
 
 /** The environment variable that holds a root token for use when no administrator can sign in. */
 export const RECOVERY_TOKEN_VARIABLE = "PORTCULLIS_VAULT_RECOVERY_TOKEN";
+export const SKIP_SNAPSHOT_VARIABLE = "PORTCULLIS_SKIP_SNAPSHOT";
+
+/** Most CI systems set the first. The last is in every pod, such as those of Pulumi's operator. */
+const PIPELINE_VARIABLES = [
+    "CI",
+    "TF_BUILD",
+    "CODEBUILD_BUILD_ID",
+    "TEAMCITY_VERSION",
+    "PULUMI_CI_SYSTEM",
+    "KUBERNETES_SERVICE_HOST",
+];
 
 /**
  * Reads the files that the settings point to. No setting disables verification of the server's certificate.
@@ -67,6 +82,8 @@ export function loadVaultAccess(
         caCertificatePem,
         ...(!isSwitchedOff(recoveryToken) && { recoveryToken }),
         adoptedClusterId: readAdoptedClusterId(environment),
+        skippedSnapshot: environment[SKIP_SNAPSHOT_VARIABLE]?.trim(),
+        isPipeline: PIPELINE_VARIABLES.some((name) => !isSwitchedOff(environment[name])),
         open: (target, options, presented = identity) =>
             createVaultClient(
                 { ...target, caCertificatePem: target.caCertificatePem ?? caCertificatePem },

@@ -2,25 +2,19 @@
  * Implements the NodeRelease resource, which records the image, program and settings that Vault nodes run. When a
  * change will replace the nodes, it warns in the preview and can save a snapshot first.
  */
-import { homedir } from "node:os";
-import { resolve } from "node:path";
 import { z } from "zod";
 import { findChangedProperties } from "../../engine/changes";
-import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import { UNKNOWN, type Planned, type PlannedInputs, type ResourceType } from "../../engine/resource";
-import { probeCluster } from "../client/cluster-identity";
-import { readSealStatus } from "../client/node-status";
-import type { VaultAccess } from "../client/connect";
-import { createVaultClient } from "../client/client";
-import { VaultUnreachable } from "../client/errors";
-import { findInitialisedStatus } from "../initialization/init-call";
+import { SKIP_SNAPSHOT_VARIABLE, type VaultAccess } from "../client/connect";
 import { validateInstanceTypes, listInstanceTypeWarnings } from "./instance-types";
-import { assertSnapshotSource, type ExpectedCluster } from "./snapshot-source";
-import { signIn, signOut } from "../client/session";
-import { connectToActiveNode } from "../snapshot/active-node";
-import { formatSnapshotId } from "../snapshot/names";
-import { saveSnapshotToFile } from "../snapshot/save-to-file";
+import type { ExpectedCluster } from "./snapshot-source";
+import {
+    saveBeforeUpgrade,
+    snapshotSchema,
+    verifySnapshotAddress,
+    type SnapshotSettings,
+} from "./upgrade-snapshot";
 
 const schema = z.object({
     cluster: z.string(),
@@ -40,25 +34,12 @@ const schema = z.object({
     providerRegion: z.string(),
     /** Whether a new release replaces the running nodes. */
     rolling: z.boolean(),
-    snapshot: z
-        .strictObject({
-            folder: z.string().regex(/^(?!\w+:\/\/)./, {
-                error: 'Give a folder on this machine, for example "snapshots".',
-            }),
-            address: z.string().regex(/^https:\/\/[^/\s]+\/?$/, {
-                error: 'Give the address of the cluster, for example "https://vault.example.org:8200".',
-            }),
-            serverName: z.string(),
-            caCertificatePem: z.string(),
-        })
-        .optional(),
+    snapshot: snapshotSchema.optional(),
 });
 export type NodeReleaseInputs = z.output<typeof schema>;
 export type NodeReleaseState = NodeReleaseInputs & ExpectedCluster;
 type PlannedRelease = PlannedInputs<NodeReleaseInputs>;
 
-/** How long the first deployment waits for a response from a cluster that may not exist yet. */
-const PROBE_RETRY_WINDOW_MS = 3_000;
 /** The properties whose change replaces every node. */
 const RELEASE_KEYS = ["image", "program", "content"] as const;
 /** Every input, in the order in which a diff lists them. */
@@ -83,21 +64,16 @@ export const nodeRelease: ResourceType<NodeReleaseInputs, NodeReleaseState, () =
         return { ...checked, note: warnings.length === 0 ? undefined : warnings.join("\n") };
     },
 
-    // Before an upgrade, checks that the snapshot's address leads to this cluster and not to another.
     async verify(state, inputs, context) {
         const { snapshot, cluster } = inputs;
         if (snapshot === undefined || !isKnown<SnapshotSettings>(snapshot) || !isKnown<string>(cluster))
             return;
-        if (!replacesNodes(state, inputs)) return;
-        const { isDeployment } = context.declared;
-        const status = await probeCluster(context.client, snapshot, state.nodes, isDeployment);
-        if (status === undefined) return;
-        try {
-            const expected = withClusterId({ cluster }, state);
-            assertSnapshotSource(expected, snapshot.address, status, context.client().adoptedClusterId);
-        } catch (error) {
-            abortUpgrade(error);
-        }
+        if (replacesNodes(state, inputs))
+            await verifySnapshotAddress(
+                withClusterId({ cluster, nodes: state.nodes }, state),
+                snapshot,
+                context,
+            );
     },
 
     diff(state, inputs) {
@@ -105,20 +81,18 @@ export const nodeRelease: ResourceType<NodeReleaseInputs, NodeReleaseState, () =
         return { changed, replaces: [], note: buildUpgradeNote(state, inputs) };
     },
 
-    // The cluster may predate this resource. The first deployment then replaces its nodes, so save a snapshot.
-    async create(inputs, { client, now, log }) {
-        const { cluster: id, snapshot, rolling } = inputs;
-        if (snapshot === undefined || !rolling || !(await isClusterInitialised(snapshot)))
-            return { id, state: inputs };
-        const state = await saveClusterSnapshot(inputs, snapshot, client(), now(), log).catch(abortUpgrade);
-        return { id, state };
+    // The cluster may predate this resource, as after an adoption. Only then does the first deployment start a refresh.
+    async create(inputs, context) {
+        const { cluster: id, snapshot, rolling, refreshes = 0 } = inputs;
+        if (snapshot === undefined || !rolling || refreshes === 0) return { id, state: inputs };
+        return { id, state: await saveBeforeUpgrade(inputs, snapshot, context) };
     },
     read: (id, state) => Promise.resolve({ id, state }),
 
-    async update(_id, state, inputs, { client, now, log }) {
+    async update(_id, state, inputs, context) {
         const release = withClusterId(inputs, state);
         if (inputs.snapshot === undefined || !replacesNodes(state, inputs)) return release;
-        return saveClusterSnapshot(release, inputs.snapshot, client(), now(), log).catch(abortUpgrade);
+        return saveBeforeUpgrade(release, inputs.snapshot, context);
     },
 
     delete: () => Promise.resolve(),
@@ -185,7 +159,7 @@ function buildUpgradeNote(state: NodeReleaseInputs, inputs: PlannedRelease): str
     const snapshotAdvice =
         inputs.snapshot === undefined
             ? "Take a snapshot first, or set `upgrades.snapshotFolder` to a folder to have one taken."
-            : "A snapshot is taken first; if that fails, no node is replaced.";
+            : `A snapshot is taken first, unless ${SKIP_SNAPSHOT_VARIABLE} is set. If that fails, no node is replaced.`;
     return `The ${state.nodes} nodes of ${state.cluster} will be replaced one by one, the active one last. ${explanation}\n${snapshotAdvice}`;
 }
 
@@ -200,82 +174,4 @@ function findChangedSettings(
 
 function formatPlannedValue(value: Planned<string>): string {
     return value === UNKNOWN ? "another one" : value;
-}
-
-type SnapshotSettings = NonNullable<NodeReleaseInputs["snapshot"]>;
-
-/** Checks whether an initialised cluster responds. Needs no credentials. */
-async function isClusterInitialised({ folder: _folder, ...target }: SnapshotSettings): Promise<boolean> {
-    const server = createVaultClient(target, undefined, { retryWindowMs: PROBE_RETRY_WINDOW_MS });
-    try {
-        return (await readSealStatus(server)).initialized;
-    } catch (error) {
-        if (error instanceof VaultUnreachable) return false;
-        throw error;
-    } finally {
-        server.close();
-    }
-}
-
-/** Rethrows a snapshot's error, and adds that no node was replaced. */
-function abortUpgrade(error: unknown): never {
-    if (!(error instanceof PortcullisError)) throw error;
-    throw new PortcullisError({
-        code: error.code,
-        property: "upgrades.snapshotFolder",
-        problem: `No snapshot could be saved before the upgrade, so no node was replaced. ${error.problem}`,
-        remedy: `${error.remedy} To go on without a snapshot, leave out \`upgrades.snapshotFolder\` for this run.`,
-        cause: error,
-    });
-}
-
-/** Saves a snapshot, and returns the release with the cluster's id. A failure throws, which stops the upgrade. */
-async function saveClusterSnapshot(
-    release: NodeReleaseState,
-    { folder, ...target }: SnapshotSettings,
-    client: VaultAccess,
-    now: Date,
-    log: ((message: string) => void) | undefined,
-): Promise<NodeReleaseState> {
-    const { cluster, nodes } = release;
-    const server = client.open(target);
-    try {
-        // The load balancer may route to a new, uninitialised node, so look for an initialised one first.
-        const status = (await findInitialisedStatus(server, nodes)) ?? (await readSealStatus(server));
-        assertSnapshotSource(release, target.address, status, client.adoptedClusterId);
-        if (!status.initialized) {
-            log?.(`The cluster ${cluster} is not initialised: there is nothing to save before the upgrade.`);
-            return release;
-        }
-        if (client.identity === undefined) throw missingCertificateError();
-        // The undefined role lets the server choose the role that matches the certificate.
-        const session = await signIn(server, [undefined]);
-        try {
-            const node = await connectToActiveNode(target);
-            try {
-                const path = resolve(
-                    folder.replace(/^~(?=\/|$)/, homedir()),
-                    `${cluster}-${formatSnapshotId(now, await node.readIndex())}.snap`,
-                );
-                const { size } = await saveSnapshotToFile(node, session.token, path);
-                log?.(`Saved before the upgrade: ${path}, ${size} bytes.`);
-                return { ...release, clusterId: status.cluster_id };
-            } finally {
-                node.close();
-            }
-        } finally {
-            await signOut(session);
-        }
-    } finally {
-        server.close();
-    }
-}
-
-function missingCertificateError(): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        property: "VAULT_CLIENT_CERT",
-        problem: "Missing administrator certificate.",
-        remedy: "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to the files with an administrator's certificate and key.",
-    });
 }

@@ -12,8 +12,8 @@ export interface ExpectedCluster {
 }
 
 /**
- * Throws if the node at `address` belongs to another cluster. Compares ids, or names if no id is recorded yet. A sealed
- * node reports no id and no name, so it passes this check; the snapshot then fails anyway.
+ * Throws if the node at `address` is empty, or belongs to another cluster. Compares ids, or names if no id is recorded
+ * yet. A sealed node reports no id and no name, so it passes this check; the snapshot then fails anyway.
  * @param adoptedId the value of PORTCULLIS_ADOPT_CLUSTER: a cluster id that is always accepted
  */
 export function assertSnapshotSource(
@@ -24,8 +24,8 @@ export function assertSnapshotSource(
 ): void {
     const errorFields = { code: "AmbiguousMatch", property: "upgrades.address" } as const;
     const addressRemedy = "Correct `upgrades.address`, or the DNS name or tunnel that leads there.";
-    if (!initialized && clusterId !== undefined) {
-        const problem = `The node at ${address} is not initialised, although the cluster "${cluster}" (${clusterId}) had data.`;
+    if (!initialized) {
+        const problem = `The node at ${address} is not initialised, so it has no data of the cluster "${cluster}".`;
         throw new PortcullisError({ ...errorFields, problem, remedy: addressRemedy });
     }
     if (actualId === undefined || actualId === adoptedId) return;

@@ -1,6 +1,6 @@
 /** Saves a Vault snapshot to a local file, atomically. */
-import { mkdir, open, rename, rm } from "node:fs/promises";
-import { dirname } from "node:path";
+import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import type { ActiveNode } from "./active-node";
 import type { ArchiveInfo } from "./archive/archive";
 import { downloadAndVerify } from "./checked-download";
@@ -16,7 +16,10 @@ export async function saveSnapshotToFile(
     path: string,
 ): Promise<ArchiveInfo> {
     const raftIndexBeforeSnapshot = await node.readIndex();
-    await mkdir(dirname(path), { recursive: true });
+    const folder = dirname(path);
+    // A new folder is usually in the program's repository.
+    if ((await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined)
+        await writeFile(join(folder, ".gitignore"), "*\n");
     const partialPath = `${path}.part`;
     const file = await open(partialPath, "w", 0o600);
     try {

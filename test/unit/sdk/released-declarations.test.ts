@@ -25,6 +25,10 @@ const LIMIT = 120_000;
  */
 const INTENDED: readonly IntendedDifference[] = [
     {
+        path: /:NodeRelease vault-release inputs snapshot$/,
+        reason: "ProductionVault saves a snapshot before it upgrades.",
+    },
+    {
         path: /:LaunchTemplate \S+ inputs (userData|tagSpecifications 1 tags portcullis:release$)|:NodeRelease \S+ inputs content$|-service-version inputs secretString/,
         reason: "Nodes serve until the balancer has let go of them, and send their audit log by default.",
         replacesNodes: true,

@@ -25,6 +25,9 @@ export interface NodeInputs {
     readonly volumeKeyArn: pulumi.Output<string> | undefined;
 }
 
+/** The cluster's settings, with the folder that ProductionVault saves to unless `upgrades` names one. */
+export type ReleaseSettings = ClusterSettings & { readonly defaultSnapshotFolder?: string | undefined };
+
 /** Where nodes run, and on what. */
 export interface NodePlacement {
     readonly region: pulumi.Output<string>;
@@ -45,18 +48,19 @@ export function digestNodeInputs({ userData, volumes, volumeKeyArn }: NodeInputs
 /** Creates the NodeRelease. It is deployed before the launch template, to snapshot Vault before any upgrade. */
 export function createNodeRelease(
     { name, parent }: TaggedContext,
-    args: ClusterSettings,
+    args: ReleaseSettings,
     inputs: NodeInputs,
     { region, subnetIds, instanceTypes }: NodePlacement,
     rollout: pulumi.Output<Rollout>,
     dnsRecords: readonly pulumi.Resource[],
 ): pulumi.Resource {
-    const { upgrades, tls } = args;
+    const { upgrades, tls, defaultSnapshotFolder } = args;
     const { image, plan, volumeKeyArn } = inputs;
     // A preview names each setting that changes. A cluster's name, product and hooks never do.
     const { clusterName, product, lifecycleHook, joinHook, rolling, ...settings } = plan.settings;
     const { nodes, serverName, binary } = settings;
-    const { snapshotFolder, address = `https://${serverName}:${PORTS.api}` } = upgrades;
+    const { snapshotFolder = defaultSnapshotFolder, address = `https://${serverName}:${PORTS.api}` } =
+        upgrades;
     return new NodeRelease(
         `${name}-release`,
         {
@@ -84,6 +88,7 @@ export function createNodeRelease(
             ...(snapshotFolder !== undefined && {
                 snapshot: {
                     folder: snapshotFolder,
+                    ...(upgrades.snapshotFolder === undefined && { isDefaultFolder: true }),
                     address,
                     serverName,
                     caCertificatePem: pulumi.output(tls.authorities).apply(normaliseNodeCertificates),

@@ -38,7 +38,8 @@ export async function planUpgrade(
     const required = countRequiredNodes(nodeCount, { group, history });
     const lacksNodes = observed !== undefined && running < required;
     // There is no node to replace, and no Vault to take a snapshot of.
-    const hasNeverLaunched = lacksNodes && running === 0 && history.product === undefined;
+    const hasNeverLaunched =
+        (group ?? history.rollout) !== undefined && running === 0 && history.product === undefined;
     const { rollout, startsRefresh } = decideRollout(
         desired,
         history.rollout,

@@ -66,7 +66,7 @@ describe("a new release of a cluster's nodes", function () {
     it("begins with a snapshot, whole, and readable by its owner alone", async () => {
         const { address } = await clusterCalled("vault");
         const { told, folder } = await upgrade(address, scene.alice);
-        const [file = "", ...others] = readdirSync(folder);
+        const [, file = "", ...others] = readdirSync(folder).sort();
         assert.deepEqual(others, []);
         assert.match(file, /^vault-\d{8}T\d{6}Z-\d+\.snap$/);
         const path = join(folder, file);
@@ -82,24 +82,27 @@ describe("a new release of a cluster's nodes", function () {
         const { address } = await clusterCalled("vault");
         await assert.rejects(
             upgrade(address, undefined),
-            /so no node was replaced\. Missing administrator certificate.* leave out `upgrades\.snapshotFolder`/,
+            /so no node was replaced\. Missing administrator certificate.* PORTCULLIS_SKIP_SNAPSHOT=vault/,
         );
         await assert.rejects(upgrade(address, scene.authority.client("mallory")), /HTTP 400/);
     });
 
-    it("is looked for without a certificate, and saved too where the cluster was there before the resource", async () => {
-        const folder = join(mkdtempSync(join(directory, "first-")), "snapshots");
+    it("needs no certificate for a new cluster, and saves one that was there before the resource", async () => {
+        const folder = mkdtempSync(join(directory, "first-"));
         const { client, ...others } = contextOf(scene.alice);
         const nobody = (): never => assert.fail("the files of an administrator may not be there yet");
         await nodeRelease.create(from("https://127.0.0.1:1", folder), { ...others, client: nobody });
-        assert.equal(existsSync(folder), false);
+        assert.deepEqual(readdirSync(folder), []);
         const { address } = await clusterCalled("vault");
-        await nodeRelease.create(from(address, folder), { ...others, client: () => client });
+        await nodeRelease.create(
+            { ...from(address, folder), refreshes: 1 },
+            { ...others, client: () => client },
+        );
         assert.equal(readdirSync(folder).length, 1);
     });
 
     it("takes no other cluster's snapshot for its own: by name at first, and by id from then on", async () => {
-        const folder = join(mkdtempSync(join(directory, "other-")), "snapshots");
+        const folder = mkdtempSync(join(directory, "other-"));
         const contextWith = (adopted = "") => ({
             ...contextOf(scene.alice),
             client: () =>
@@ -129,13 +132,13 @@ describe("a new release of a cluster's nodes", function () {
             staging.address,
             /no node was replaced.* is "staging" .* those of "vault"/,
         );
-        assert.equal(existsSync(folder), false);
+        assert.deepEqual(readdirSync(folder), []);
         const state = await nodeRelease.update("vault", first, next(own.address), contextWith());
         const both = new RegExp(
             `${namesake.clusterId}.*${own.clusterId}.*ADOPT_CLUSTER=${namesake.clusterId}`,
         );
         await assertRefused(state, namesake.address, both, staging.clusterId);
-        await assertRefused(state, (await scene.emptyNode()).server.url, /is not initialised, although/);
+        await assertRefused(state, (await scene.emptyNode()).server.url, /is not initialised/);
         assert.equal(readdirSync(folder).length, 1);
 
         const adopting = contextWith(namesake.clusterId);
@@ -148,11 +151,5 @@ describe("a new release of a cluster's nodes", function () {
             contextWith(),
         );
         assert.equal(resized.clusterId, namesake.clusterId);
-    });
-
-    it("goes on where the cluster has no data yet", async () => {
-        const address = (await scene.emptyNode()).server.url;
-        const { told } = await upgrade(address, scene.alice);
-        assert.match(told.join(), /is not initialised: there is nothing to save/);
     });
 });

@@ -264,7 +264,7 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         };
         const context = { ...contextWith(), client: () => contextWith().client };
         await nodeRelease.update("vault", release, { ...release, image: "ubuntu (ami-2)" }, context);
-        await checkArchive(createReadStream(join(folder, readdirSync(folder)[0] ?? "")));
+        await checkArchive(createReadStream(join(folder, readdirSync(folder).sort().at(-1) ?? "")));
     });
 
     describe("and after the loss of all nodes, with new ones that they can reach", () => {

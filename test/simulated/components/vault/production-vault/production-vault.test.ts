@@ -311,12 +311,7 @@ describe("with signed files", () => {
                 "ada-next.pem": (await createAdministrator("ada")).certificatePem,
             });
             const address = "https://127.0.0.1:8200";
-            const planned = await stack.preview(
-                program({
-                    address,
-                    cluster: { ...PRODUCTION_ARGS.cluster, upgrades: { snapshotFolder: "snapshots" } },
-                }),
-            );
+            const planned = await stack.preview(program({ address }));
             expect(findInputs(planned, "provider")).toMatchObject({
                 address,
                 caCertFile: join(folder, "trusted-roots.pem"),
@@ -329,7 +324,18 @@ describe("with signed files", () => {
             });
             expect(
                 planned.resources.find(({ type }) => type.endsWith(":NodeRelease"))?.inputs.snapshot,
-            ).toMatchObject({ address });
+            ).toMatchObject({ address, folder: join(folder, "snapshots"), isDefaultFolder: true });
+        },
+        LIMIT,
+    );
+
+    test(
+        "saves the snapshot before an upgrade to the folder that the program names",
+        async () => {
+            const cluster = { ...PRODUCTION_ARGS.cluster, upgrades: { snapshotFolder: "kept" } };
+            const { snapshot } = findInputs(await stack.preview(program({ cluster })), "release") ?? {};
+            expect(snapshot).toMatchObject({ folder: "kept" });
+            expect(snapshot).not.toHaveProperty("isDefaultFolder");
         },
         LIMIT,
     );

@@ -1,11 +1,11 @@
 /** Tests that NodeRelease lets an upgrade start only after a good snapshot of the right cluster. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "@jest/globals";
-import type { VaultAccess } from "../../../../../provider/vault/client/connect";
+import { loadVaultAccess, type VaultAccess } from "../../../../../provider/vault/client/connect";
 import { nodeRelease, type NodeReleaseInputs } from "../../../../../provider/vault/nodes/node-release";
 import { useTemporaryFolders } from "../../../cleanup";
-import { EMPTY_NODE, useCluster } from "../initialization/fixture";
+import { EMPTY_NODE, LOGIN, useCluster } from "../initialization/fixture";
 import { refuse, type Script } from "../scripted-server";
 import { buildArchive, DOWNLOAD, LEADER, STATUS } from "../snapshot/fixture";
 
@@ -25,6 +25,7 @@ beforeEach(async () => {
         architecture: "x86_64",
         instanceTypes: ["m6i.large"],
         rolling: true,
+        refreshes: 1,
         region: "eu-west-3",
         providerRegion: "eu-west-3",
         snapshot: { ...vault.target, serverName: "", folder },
@@ -38,8 +39,11 @@ function connect(access: Partial<VaultAccess> = {}) {
 }
 const buildState = () => ({ ...inputs, image: "old", clusterId: "own" });
 const create = () => nodeRelease.create(inputs, connect());
-const update = () => nodeRelease.update("vault", buildState(), inputs, connect());
-const preview = async () => nodeRelease.verify?.(buildState(), inputs, connect());
+const update = (access?: Partial<VaultAccess>) =>
+    nodeRelease.update("vault", buildState(), inputs, connect(access));
+const preview = async (access?: Partial<VaultAccess>) =>
+    nodeRelease.verify?.(buildState(), inputs, connect(access));
+const changeSnapshot = (change: object) => Object.assign(inputs.snapshot ?? {}, change);
 
 test.each(Object.entries({ create, update }))(
     "%s saves a snapshot that only its owner can read",
@@ -73,7 +77,8 @@ test("only the id of the cluster that answers adopts it", async () => {
 });
 
 test.each<[string, Script, RegExp]>([
-    ["the node is empty", { "GET sys/seal-status": EMPTY_NODE }, /had data/],
+    ["the node is empty", { "GET sys/seal-status": EMPTY_NODE }, /is not initialised/],
+    ["Vault is down", { [LOGIN]: refuse(503, "Vault is sealed") }, /sealed.*PORTCULLIS_SKIP_SNAPSHOT=vault/s],
     ["the download is denied", { [DOWNLOAD]: refuse(403) }, /HTTP 403/],
     [
         "the archive is damaged",
@@ -91,4 +96,56 @@ test("the upgrade stops without an administrator's certificate", async () => {
     await expect(
         nodeRelease.update("vault", buildState(), inputs, connect({ identity: undefined })),
     ).rejects.toThrow("Missing administrator certificate");
+});
+
+test("an empty node stops the first upgrade too", async () => {
+    vault.answer({ "GET sys/seal-status": EMPTY_NODE });
+    await expect(create()).rejects.toThrow("is not initialised");
+});
+
+test("a new cluster is not called", async () => {
+    inputs.refreshes = 0;
+    await create();
+    expect(vault.calls).toEqual([]);
+});
+
+test("a new folder is closed to other users, and to Git", async () => {
+    const created = join(folder, "snapshots");
+    changeSnapshot({ folder: created });
+    await update();
+    expect(statSync(created).mode & 0o777).toBe(0o700);
+    expect(readFileSync(join(created, ".gitignore"), "utf8")).toBe("*\n");
+});
+
+test("the upgrade stops if the folder cannot be written", async () => {
+    writeFileSync(join(folder, "file"), "");
+    changeSnapshot({ folder: join(folder, "file", "snapshots") });
+    await expect(update()).rejects.toThrow(/no node was replaced.*cannot be written \(ENOTDIR\)/);
+});
+
+test.each(Object.entries({ preview, update }))(
+    "%s goes on without a snapshot only if the variable names the cluster",
+    async (_title, run) => {
+        vault.answer({ "GET sys/seal-status": EMPTY_NODE });
+        const skip = (name: string) => {
+            const { skippedSnapshot } = loadVaultAccess(() => undefined, { PORTCULLIS_SKIP_SNAPSHOT: name });
+            return run({ skippedSnapshot });
+        };
+        for (const name of ["", "true", "staging"])
+            await expect(skip(name)).rejects.toThrow("no node was replaced");
+        await skip("vault");
+    },
+);
+
+test.each<[Record<string, string>, boolean, number]>([
+    [{ CI: "true" }, true, 0],
+    [{ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, true, 0],
+    [{ CI: "true" }, false, 1],
+    [{ CI: "false" }, true, 1],
+])("with %j and isDefaultFolder: %s, %i snapshots are saved", async (environment, isDefaultFolder, count) => {
+    changeSnapshot({ isDefaultFolder });
+    const saving = update({ isPipeline: loadVaultAccess(() => undefined, environment).isPipeline });
+    if (count === 0) await expect(saving).rejects.toThrow("a folder that the pipeline keeps");
+    else await saving;
+    expect(readdirSync(folder)).toHaveLength(count);
 });
