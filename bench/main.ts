@@ -20,7 +20,7 @@ import { snapshotRestore, snapshotSave } from "./vault/snapshot-openbao";
 import { statusGrowth, statusSpeed } from "./status";
 import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
-import { vaultUpgrade } from "./vault/upgrade";
+import { leavingOpenBao, leavingVault } from "./vault/leaving";
 import { federationGrowth, federationPreview } from "./federation";
 
 const BENCHMARKS: readonly Benchmark[] = [
@@ -45,7 +45,8 @@ const BENCHMARKS: readonly Benchmark[] = [
     snapshotRestore,
     vaultFailover,
     vaultClusterStart,
-    vaultUpgrade,
+    leavingOpenBao,
+    leavingVault,
     refusedDestroy,
     credentials.warmBenchmark,
     credentials.versusAwsVaultBenchmark,

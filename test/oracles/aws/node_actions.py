@@ -18,9 +18,10 @@ def list_actions(path):
             sys.exit(f"{path.name} signs a request by itself")
         elif name == "call_json":
             yield texts[0] + ":" + texts[1].split(".")[1]
-        elif name == "call" and path.name == "group.py":
-            yield "autoscaling:" + texts[0]
-        # Group.call passes on the actions of the case above.
+        elif name in ("call", "call_hook") and path.name == "group.py":
+            # Group.call_hook and Group.call pass on the actions of their callers.
+            if getattr(node.args[0], "id", "") != "action":
+                yield "autoscaling:" + texts[0]
         elif name == "call_query" and (path.name, texts[:2]) != ("group.py", ["autoscaling", None]):
             yield texts[0] + ":" + texts[1]
 

@@ -29,6 +29,8 @@ calls = {
     "autoscaling:CompleteLifecycleAction": lambda: group.complete_hook(settings["lifecycleHook"]),
     "autoscaling:SetInstanceHealth": group.request_replacement,
     "autoscaling:SetInstanceProtection": lambda: group.set_protection(True),
+    "autoscaling:DescribeAutoScalingInstances": lambda: group.list_staying(frozenset([group.instance_id])),
+    "autoscaling:TerminateInstanceInAutoScalingGroup": group.request_termination,
 }
 if "serviceSha256" in settings:
     calls = {"service": lambda: fetch_service(aws, settings["serviceSecret"], settings["serviceSha256"])}

@@ -32,7 +32,7 @@ interface Notices {
 export interface RunningMetadata {
     /** `http://127.0.0.1:<port>`. */
     readonly url: string;
-    /** Replaces the current notices. */
+    /** Adds to the current notices. */
     readonly announce: (notices: Notices) => void;
     readonly invalidateTokens: () => void;
     /** Returns `<method> <path> <status>` for each request, oldest first. */
@@ -79,7 +79,7 @@ export async function startInstanceMetadata(identity: InstanceIdentity): Promise
     const { port, close } = await listen(server);
     return {
         url: `http://127.0.0.1:${port}`,
-        announce: (newNotices) => void (notices = newNotices),
+        announce: (newNotices) => void (notices = { ...notices, ...newNotices }),
         invalidateTokens: () => {
             tokenExpiries.clear();
         },

@@ -52,6 +52,8 @@ export interface BalancerSettings {
     readonly algorithm?: "random" | "roundrobin";
     /** Seconds after which an idle connection is closed. Default: 350, like a Network Load Balancer. */
     readonly idleTimeout?: number;
+    /** The path of a socket for commands. With it, connections go to the backend `all`, whatever the checks find. */
+    readonly adminSocket?: string;
 }
 
 /**
@@ -59,8 +61,8 @@ export interface BalancerSettings {
  * checks, never retries on another node, closes the connections of a node that becomes unhealthy, and uses all nodes
  * while none is healthy.
  */
-export function renderHaproxyConfiguration(settings: BalancerSettings): string {
-    const { listen, backends, healthCheck, algorithm = "random", idleTimeout = 350 } = settings;
+function renderHaproxyConfiguration(settings: BalancerSettings): string {
+    const { listen, backends, healthCheck, algorithm = "random", idleTimeout = 350, adminSocket } = settings;
     const { path, matcher, interval, timeout = interval, healthyThreshold, unhealthyThreshold } = healthCheck;
     const ms = (seconds: number): string => `${Math.round(seconds * 1_000)}ms`;
     // `random(1)` picks one node, instead of the less busy of two. A high weight makes the picks more even.
@@ -70,6 +72,7 @@ export function renderHaproxyConfiguration(settings: BalancerSettings): string {
         "global",
         "  nbthread 1",
         "  maxconn 400",
+        ...(adminSocket === undefined ? [] : [`  stats socket ${adminSocket} level admin`]),
         "defaults",
         "  mode tcp",
         "  retries 0",
@@ -80,7 +83,7 @@ export function renderHaproxyConfiguration(settings: BalancerSettings): string {
         "frontend api",
         `  bind ${listen}`,
         "  use_backend all if { nbsrv(healthy) eq 0 }",
-        "  default_backend healthy",
+        `  default_backend ${adminSocket === undefined ? "healthy" : "all"}`,
         "backend healthy",
         balance,
         `  option httpchk GET ${path}`,

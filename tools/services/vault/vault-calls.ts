@@ -4,7 +4,10 @@ import { request as httpsRequest, type RequestOptions } from "node:https";
 import { pollUntil } from "../shared/poll";
 
 /** The connection and TLS options of node:https. */
-type Connection = Pick<RequestOptions, "ca" | "cert" | "key" | "localAddress" | "servername" | "socketPath">;
+type Connection = Pick<
+    RequestOptions,
+    "agent" | "ca" | "cert" | "key" | "localAddress" | "servername" | "socketPath"
+>;
 
 export interface CallOptions extends Connection {
     readonly token?: string;

@@ -1,9 +1,9 @@
 """Runs on each Vault node, and keeps Raft's membership in step with the Auto Scaling group (docs/adr/0008 and 0020).
 
-The agent completes the launch lifecycle hook once the node is a voter, renews the TLS files, and leaves Raft before
-termination. It asks the group to replace a node that is lost (removed from Raft, and unable to rejoin). In an upgrade,
-it asks the group to replace the active node (the leader) last. It reports on the console, and to CloudWatch, whether
-the node serves.
+The agent completes the launch lifecycle hook once the node is a voter, and renews the TLS files. Before termination, it
+waits until the load balancer has drained the node, and then leaves Raft. It asks the group to replace a node that is
+lost (removed from Raft, and unable to rejoin). In an upgrade, it asks the group to replace the active node (the leader)
+last. It reports on the console, and to CloudWatch, whether the node serves.
 
     agent.py [--settings /etc/portcullis/node.json] fetch-tls | run
 
@@ -15,6 +15,7 @@ from __future__ import annotations
 import argparse
 import hashlib
 import json
+import math
 import os
 import re
 import socket
@@ -28,8 +29,11 @@ from typing import Any, Mapping
 from audit_backlog import Backlog
 from aws import CALL_ERRORS, SOCKET_TIMEOUT, Aws, Failure
 from cluster import API_PORT, Cluster
-from decisions import View, find_newer, find_reason_to_stay, get_leader_age, get_next_turn, is_lost, is_replacement_due
+from decisions import (
+    View, find_newer, find_reason_to_stay, get_age, get_next_turn, is_lost, is_replacement_due, is_safe_to_drain
+)
 from group import Group
+from keep_alive import disable_keep_alive
 from loops import PACE, log, repeat, retry_start
 from metrics import Metrics
 from server_report import OUT_OF_RAFT, describe_server
@@ -44,6 +48,14 @@ REPORT_INTERVAL = 10 * PACE
 # With the time that a failing request takes, each minute still gets a value.
 METRICS_INTERVAL = 50
 HEARTBEAT_INTERVAL = 15
+# How long a node waits for draining if its hook never answers: more than AWS's default deregistration delay.
+MAX_DRAIN = 330
+# How long before a spot interruption the node stops waiting for draining, to leave Raft and send its audit log.
+INTERRUPTION_MARGIN = 45
+# For how long an interrupted node keeps waiting without evidence that this is safe.
+MAX_DOUBT = 10
+# How long the launch hook can hold an instance. AWS may not find the hook at first, and never does after a reboot.
+MAX_LAUNCH_HOLD = 1800
 # How long a termination may be delayed while it is unsafe to leave Raft.
 MAX_HOLD = 3600
 # How long it may then be delayed until the audit log is sent. An upgrade allows a node 45 minutes by default.
@@ -65,9 +77,11 @@ class Node:
 
     # Whether the node has been seen in Raft, and whether it has left it.
     has_joined = has_left = False
-    # Whether EC2 has sent a spot interruption notice, which no lifecycle hook delays.
-    is_interrupted = False
-    tried_step_down = stopped_server = False
+    # When EC2 takes the spot instance (RFC 3339), which no lifecycle hook delays. Empty without a notice.
+    interruption = ""
+    # Whether the group is terminating the instance, and whether its hook waits, which it does only after draining.
+    is_terminating = is_hook_waiting = False
+    tried_step_down = tried_closing = stopped_server = False
     completed_launch_hook = completed_termination_hook = False
     # Whether replacement was requested, by reason.
     reported_lost = reported_outdated = False
@@ -76,8 +90,11 @@ class Node:
     # Whether a node of a newer release has been the leader.
     has_newer_led = False
     absences = 0
-    # The monotonic times of the first termination notice, of the last hook heartbeat, and of the server's stop.
-    noticed_at = extended_at = stopped_at = 0.0
+    # The monotonic times of the first call for the launch hook, of the first termination notice, of the last evidence
+    # that waiting is safe, and of the server's stop.
+    launched_at = noticed_at = safe_at = stopped_at = 0.0
+    # The monotonic time of the last hook heartbeat.
+    extended_at = -math.inf
 
     def __init__(self, settings: Mapping[str, Any]) -> None:
         self.settings, self.aws = settings, Aws(settings["region"])
@@ -91,47 +108,101 @@ class Node:
     def handle_notices(self) -> None:
         """Checks for termination notices, and takes the next step to leave. The process may be killed at any step."""
         is_held = self.aws.read_metadata("autoscaling/target-lifecycle-state") == "Terminated"
-        self.is_interrupted = bool(self.aws.read_metadata("spot/instance-action"))
-        if not is_held and not self.is_interrupted:
+        self.interruption = json.loads(self.aws.read_metadata("spot/instance-action") or "{}").get("time", "")
+        if not is_held and not self.interruption:
             # On a rebalance recommendation, only step down. The termination hook follows once a replacement runs.
             if not self.tried_step_down and self.aws.read_metadata("events/recommendations/rebalance"):
                 self.tried_step_down = self.step_down(self.cluster.read_view())
             return
         now = time.monotonic()
-        self.noticed_at, self.extended_at = self.noticed_at or now, self.extended_at or now
+        self.noticed_at, self.safe_at = self.noticed_at or now, self.safe_at or now
+        self.is_terminating = self.is_terminating or is_held
         log("notice", "this instance will be ended" + (": its lifecycle hook holds that up" if is_held else ""))
+        is_draining = self.is_draining()
         try:
-            self.has_left = self.has_left or self.leave()
+            self.close_connections()
+            if not self.has_left:
+                self.has_left = self.drain() if is_draining else self.leave(self.cluster.read_view())
         finally:
             # Until the node has left, delay the termination. Do so even if `leave` raised, as after a failed sign-in.
             if is_held and not self.has_left and now - self.noticed_at < MAX_HOLD / PACE:
                 self.delay_termination()
-        if not self.has_left:
+        # Outside Raft, OpenBao still forwards requests until the leader changes. Vault seals itself at once.
+        if not self.has_left or is_draining and self.cluster.reaches_active():
             return
         self.stop_server()
         self.stopped_at = self.stopped_at or time.monotonic()
-        if not is_held or self.completed_termination_hook:
+        if not is_held or self.completed_termination_hook or now - self.stopped_at > MAX_HOLD / PACE:
             return
         if now - self.stopped_at < MAX_AUDIT_HOLD / PACE and not self.is_audit_log_sent():
             log("audit", "this node waits until its audit log is sent")
             return self.delay_termination()
-        self.group.complete_hook(self.settings["lifecycleHook"])
-        self.completed_termination_hook = True
-        log("leaving", "its lifecycle hook is done")
+        self.completed_termination_hook = self.group.complete_hook(self.settings["lifecycleHook"])
+        log("hook", "it is done" if self.completed_termination_hook else "it does not hold this instance yet")
+
+    def is_draining(self) -> bool:
+        """Returns whether a load balancer may still send requests, and there is time to wait for the last one."""
+        if self.interruption and get_age(self.interruption, time.time()) > -INTERRUPTION_MARGIN / PACE:
+            return False
+        return not self.is_hook_waiting and time.monotonic() - self.noticed_at < MAX_DRAIN / PACE
+
+    def close_connections(self) -> None:
+        """Makes clients reconnect after their next request. The end of draining would cut one that is under way."""
+        if not self.tried_closing:
+            self.tried_closing = True
+            disable_keep_alive(self.settings["product"])
+            self.systemctl("reload")
+
+    def drain(self) -> bool:
+        """Stays in Raft and serves, unless spot interruptions endanger the quorum. Returns whether the node has left."""
+        log("draining", "this node waits until the load balancer has drained it")
+        if not self.interruption or self.settings["nodes"] == 1:
+            self.safe_at = time.monotonic()
+            return False
+        is_deregistered = self.deregister()
+        view = self.cluster.read_view()
+        staying = self.list_staying(view) if view and is_deregistered else None
+        if view and staying is not None and is_safe_to_drain(view, staying, self.id):
+            self.safe_at = time.monotonic()
+            # Other leaving voters go first, because Raft might pass the leadership to one of them.
+            if staying == view.voters - {self.id}:
+                self.step_down(view)
+        return self.is_in_doubt() and self.leave(view)
+
+    def is_in_doubt(self) -> bool:
+        return time.monotonic() - self.safe_at > MAX_DOUBT / PACE
+
+    def deregister(self) -> bool:
+        """Has the group start draining now. By itself, it would first wait for a replacement, for minutes."""
+        try:
+            # Calls that time out would slow down a node that has given up waiting.
+            if not self.is_terminating and not self.is_in_doubt():
+                self.group.request_termination()
+                self.is_terminating = True
+        except CALL_ERRORS as error:
+            log("group", f"this node cannot leave the load balancer: {error}")
+        return self.is_terminating
+
+    def list_staying(self, view: View) -> frozenset[str] | None:
+        """Returns the other voters that have no notice, or None if the group does not say."""
+        try:
+            return self.group.list_staying(view.voters) - {self.id}
+        except CALL_ERRORS as error:
+            log("group", f"this node cannot tell which others are leaving: {error}")
+            return None
 
     def delay_termination(self) -> None:
         now = time.monotonic()
         if now - self.extended_at > HEARTBEAT_INTERVAL / PACE:
-            self.group.extend_hook(self.settings["lifecycleHook"])
+            self.is_hook_waiting = self.group.extend_hook(self.settings["lifecycleHook"]) or self.is_hook_waiting
             self.extended_at = now
 
     def is_audit_log_sent(self) -> bool:
         return "audit" not in self.settings or Backlog(self.settings["audit"]["file"]).is_empty()
 
-    def leave(self) -> bool:
+    def leave(self, view: View | None) -> bool:
         """Takes the next step to leave Raft, and returns whether the node has left."""
         nodes = self.settings["nodes"]
-        view = self.cluster.read_view()
         if view is None:
             log("leaving", "no active node answers")
             # A single node has no cluster to leave, and an uninitialised server is not a member.
@@ -139,7 +210,7 @@ class Node:
         if nodes == 1 or self.id not in view.members:
             log("leaving", "this node is out of Raft")
             return True
-        reason_to_stay = find_reason_to_stay(view.voters, view.alive, self.id, nodes, self.is_interrupted)
+        reason_to_stay = find_reason_to_stay(view.voters, view.alive, self.id, nodes, bool(self.interruption))
         if reason_to_stay:
             log("leaving", "this node stays in Raft: " + reason_to_stay)
         if view.leader == self.id and not (reason_to_stay and self.tried_step_down):
@@ -156,7 +227,7 @@ class Node:
         view = self.cluster.read_view(before.active)
         if view is None or view.leader == self.id or sorted(view.voters | {self.id}) != voters:
             return False
-        if find_reason_to_stay(view.voters, view.alive, self.id, self.settings["nodes"], self.is_interrupted):
+        if find_reason_to_stay(view.voters, view.alive, self.id, self.settings["nodes"], bool(self.interruption)):
             return False
         deadline = start + (TURN_LENGTH - TURN_MARGIN) / PACE
         # The server responds only after the removal is complete.
@@ -171,7 +242,7 @@ class Node:
         A standby must not send the call: Vault would forward it, and the leader would step down.
         """
         if view and view.leader == self.id:
-            if get_leader_age(view.since, time.time()) < (MIN_LEADER_AGE + TURN_LENGTH * len(view.voters)) / PACE:
+            if get_age(view.since, time.time()) < (MIN_LEADER_AGE + TURN_LENGTH * len(view.voters)) / PACE:
                 log("leaving", "this node keeps a lead that has just come to it")
                 return False
             if view.voters & view.alive - {self.id}:
@@ -181,13 +252,9 @@ class Node:
 
     def complete_launch_hook(self) -> None:
         """Completes the launch hook. Only then does the group terminate the instance that this one replaces."""
-        try:
-            self.group.complete_hook(self.settings["joinHook"])
-        except Failure as error:
-            # An instance that is already in service has no pending hook, which AWS reports as a ValidationError.
-            if error.code != "ValidationError":
-                raise
-        self.completed_launch_hook = True
+        self.launched_at = self.launched_at or time.monotonic()
+        is_overdue = time.monotonic() - self.launched_at > MAX_LAUNCH_HOLD / PACE
+        self.completed_launch_hook = is_overdue or self.group.complete_hook(self.settings["joinHook"])
 
     def advance_upgrade(self, view: View) -> None:
         """Protects the active node during a rolling upgrade, and requests its replacement once that is due."""
@@ -226,11 +293,13 @@ class Node:
             self.reported_lost = True
             self.stop_server()
         votes = view is not None and self.id in view.voters & view.alive
+        # The group changes the protection only of an instance that is in service.
+        may_be_in_service = self.launched_at and not self.noticed_at
         if not self.completed_launch_hook:
             # Accept an uninitialised server only in a new cluster. Elsewhere, that state means that it has not joined.
             if votes or server == "uninitialised" and (self.settings["nodes"] == 1 or self.cluster.is_new()):
                 self.complete_launch_hook()
-        elif view and votes and self.settings["rolling"]:
+        if may_be_in_service and view and votes and self.settings["rolling"]:
             self.advance_upgrade(view)
 
     def stop_server(self) -> None:

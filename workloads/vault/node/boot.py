@@ -94,7 +94,7 @@ def write_for_group(path: str, text: str, gid: int) -> None:
     fd, draft = tempfile.mkstemp(dir=os.path.dirname(path))
     try:
         with os.fdopen(fd, "w") as file:
-            os.fchown(fd, 0, gid)
+            os.fchown(fd, -1, gid)
             os.fchmod(fd, 0o640)
             file.write(text)
         os.replace(draft, path)

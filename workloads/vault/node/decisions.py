@@ -35,13 +35,26 @@ def find_reason_to_stay(
     return ""
 
 
+def has_quorum(view: View, nodes: frozenset[str]) -> bool:
+    """Returns whether the live voters among these nodes are a majority of all voters."""
+    return len(nodes & view.voters & view.alive) > len(view.voters) // 2
+
+
+def is_safe_to_drain(view: View, staying: frozenset[str], node: str) -> bool:
+    """Returns whether an interrupted node may wait for the load balancer, if the voters in `staying` have no notice.
+
+    A follower may if those have the quorum by themselves, and the leadership. A leader may, because it leaves last.
+    """
+    return view.leader == node or view.leader in staying and has_quorum(view, staying)
+
+
 def get_next_turn(voters: Sequence[str], node: str, now: float, length: float) -> float:
     """Returns when the node's next slot for leaving starts. Nodes that see the same voters get disjoint slots."""
     return now + (voters.index(node) * length - now) % (len(voters) * length)
 
 
-def get_leader_age(since: str, now: float) -> float:
-    """Returns for how many seconds the leader has been active, or infinity if `since` is not a timestamp."""
+def get_age(since: str, now: float) -> float:
+    """Returns the seconds since an RFC 3339 timestamp, which are negative before it, or infinity for another text."""
     try:
         text = re.sub(r"\.\d+", "", since).replace("Z", "+00:00")
         return now - datetime.datetime.fromisoformat(text).timestamp()
@@ -54,7 +67,7 @@ def is_lost(server: str, joined: bool, view: View | None, node: str) -> bool:
 
     `server` is the local server's state; "open" means unsealed. A sealed or uninitialised server may still join.
     """
-    if view is None or node in view.members or len(view.voters & view.alive) <= len(view.voters) // 2:
+    if view is None or node in view.members or not has_quorum(view, view.members):
         return False
     return server in ("open", "removed") or (server == "silent" and joined)
 

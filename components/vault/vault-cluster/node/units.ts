@@ -1,4 +1,5 @@
 /** Renders the systemd units and log rotation of a Vault node, which runs a boot script, a server and an agent. */
+import { posix } from "node:path";
 import { AUDIT_UNIT, renderAuditUnit, SHIPPED_ROTATION, SHIPPED_TIMER } from "../audit/units";
 import { locateServiceSecret, packService } from "./service";
 import { LIBRARY_FOLDER, getNodePaths, getProductNames, type NodeSettings } from "./settings";
@@ -138,9 +139,9 @@ function renderServerUnit(settings: NodeSettings): readonly string[] {
     ];
 }
 
-/** Renders the unit of agent.py, which installs TLS keys and reloads the server, as root with few capabilities. */
+/** Renders the unit of agent.py, which changes and reloads the server's files, as root with few capabilities. */
 function renderAgentUnit(settings: NodeSettings): readonly string[] {
-    const { certificate: certificatePath } = getNodePaths(settings).tls;
+    const { tls, configuration } = getNodePaths(settings);
     return [
         "[Unit]",
         `Description=Notices, renewal and health of a node of the cluster ${settings.clusterName}`,
@@ -155,7 +156,7 @@ function renderAgentUnit(settings: NodeSettings): readonly string[] {
         "Restart=always",
         "RestartSec=5",
         "UMask=0077",
-        `ReadWritePaths=${certificatePath.slice(0, certificatePath.lastIndexOf("/"))}`,
+        `ReadWritePaths=${posix.dirname(tls.certificate)} ${posix.dirname(configuration)}`,
         "CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER",
         ...SANDBOX_OPTIONS,
         "",

@@ -26,8 +26,11 @@ export const HEALTH_CHECK = {
     unhealthyThreshold: 2,
 } as const;
 
-/** How long a deregistered node has to finish its open requests. */
-const DEREGISTRATION_DELAY_SECONDS = 30;
+/**
+ * How long a deregistered node keeps serving: the group runs its termination hook only afterwards. AWS recommends at
+ * least 120 seconds, and users have measured new connections to a draining target for about that long.
+ */
+export const DEREGISTRATION_DELAY_SECONDS = 180;
 
 export function createLoadBalancer(
     context: ComponentContext,

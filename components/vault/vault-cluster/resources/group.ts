@@ -27,9 +27,9 @@ export interface GroupArgs {
 
 /** Time for a new node to install, join and catch up before health checks apply. */
 const GRACE_PERIOD_SECONDS = 300;
-/** Time for a new node to become a voter. Catching up on gigabytes of data takes tens of minutes. */
+/** Time for a new node to become a voter. Catching up on gigabytes of data takes tens of minutes. agent.py has it too. */
 const JOIN_TIMEOUT_SECONDS = 1_800;
-/** How long a terminating instance is held. An interrupted spot instance terminates after two minutes anyway. */
+/** How long a drained instance is held. An interrupted spot instance terminates after two minutes anyway. */
 const LEAVE_TIMEOUT_SECONDS = 300;
 
 export function createGroup(context: TaggedContext, args: GroupArgs): Group {

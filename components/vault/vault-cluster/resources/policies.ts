@@ -74,18 +74,24 @@ export interface NodeResources {
 }
 
 /**
- * Builds the nodes' permissions. The agent on each node needs the four Auto Scaling actions, on this group only:
+ * Builds the nodes' permissions. The agent on each node needs five Auto Scaling actions, on this group only:
  * - CompleteLifecycleAction, to release an instance as soon as its node has joined or left;
- * - RecordLifecycleActionHeartbeat, to delay a termination that would break the quorum;
+ * - RecordLifecycleActionHeartbeat, to see that draining is over, and to delay a termination that would break the quorum;
  * - SetInstanceHealth, to have a node replaced that was removed from Raft and cannot rejoin;
- * - SetInstanceProtection, to keep an upgrade from replacing the active node before the others.
+ * - SetInstanceProtection, to keep an upgrade from replacing the active node before the others;
+ * - TerminateInstanceInAutoScalingGroup, to have an interrupted spot instance drained before EC2 takes it.
  */
 export function buildNodePolicy(scope: ArnScope, resources: NodeResources): PolicyDocument {
     const { partition, region, account } = scope;
     const groupArn = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*:autoScalingGroupName/${resources.autoScalingGroupName}`;
     return policyDocument([
-        // DescribeInstances does not support resource-level permissions.
-        { Sid: "FindPeers", Effect: "Allow", Action: ["ec2:DescribeInstances"], Resource: ["*"] },
+        // Neither action supports resource-level permissions.
+        {
+            Sid: "FindPeers",
+            Effect: "Allow",
+            Action: ["autoscaling:DescribeAutoScalingInstances", "ec2:DescribeInstances"],
+            Resource: ["*"],
+        },
         { Sid: "Seal", Effect: "Allow", Action: SEAL_ACTIONS, Resource: [resources.kmsKeyArn] },
         {
             Sid: "TlsFiles",
@@ -107,6 +113,7 @@ export function buildNodePolicy(scope: ArnScope, resources: NodeResources): Poli
                 "autoscaling:RecordLifecycleActionHeartbeat",
                 "autoscaling:SetInstanceHealth",
                 "autoscaling:SetInstanceProtection",
+                "autoscaling:TerminateInstanceInAutoScalingGroup",
             ],
             Resource: [groupArn],
         },

@@ -39,6 +39,8 @@ const ALL_OK: Readonly<Record<string, string>> = {
     "autoscaling:CompleteLifecycleAction": "ok",
     "autoscaling:SetInstanceHealth": "ok",
     "autoscaling:SetInstanceProtection": "ok",
+    "autoscaling:DescribeAutoScalingInstances": "ok",
+    "autoscaling:TerminateInstanceInAutoScalingGroup": "ok",
 };
 
 /** Those of the real server's seal. */

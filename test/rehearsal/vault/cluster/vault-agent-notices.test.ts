@@ -16,8 +16,8 @@ import {
 } from "../../../support/vault/cluster/vault-agents";
 import { lost, startWriter } from "../../../support/vault/cluster/cluster-writer";
 
-/** On a busy machine, a node can miss its turn to leave. It then sends heartbeats until the next one. */
-const COMPLETED_ONCE = /^(RecordLifecycleActionHeartbeat,)*CompleteLifecycleAction$/;
+/** A heartbeat tells a node that its draining is over. It sends more until its turn to leave. */
+const COMPLETED_ONCE = /^(RecordLifecycleActionHeartbeat,)+CompleteLifecycleAction$/;
 
 describe("the node service, when its instance is to be ended", function () {
     this.timeout(300_000);
@@ -71,7 +71,7 @@ describe("the node service, when its instance is to be ended", function () {
         const leader = await agents.leader();
         const writer = startWriter(agents.cluster, "steady", 0);
         await pollUntil("writes are acknowledged", 30_000, () => writer.acknowledged().size > 10);
-        leader.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(leader.node.id);
         await drained(leader);
         await writer.stop();
         assert.deepEqual(await lost(agents.cluster, writer), []);
@@ -103,28 +103,27 @@ describe("the node service, when its instance is to be ended", function () {
         );
         assert.deepEqual(actions(leader), []);
         assert.equal(leader.hasGivenUp(), false);
-        leader.metadata.announce({ rebalance: new Date(), targetState: "Terminated" });
+        agents.scaling.terminate(leader.node.id);
         await drained(leader);
         assert.match(actions(leader).join(), COMPLETED_ONCE);
     });
 
-    it("leaves on the interruption notice alone, and completes the hook when there is one", async () => {
+    it("asks for its own termination on an interruption notice, and completes the hook", async () => {
         await refill();
         const [follower] = await agents.followers();
         assert.ok(follower);
         follower.metadata.announce({ interruption: new Date(Date.now() + 120_000) });
-        await pollUntil("it has left", 60_000, async () => !(await members()).includes(follower.node.id));
-        await pollUntil("its server is down", 60_000, () => Promise.resolve(!follower.node.isRunning()));
-        assert.deepEqual(actions(follower), []);
-        follower.metadata.announce({ interruption: new Date(), targetState: "Terminated" });
         await drained(follower);
+        assert.equal(actions(follower)[0], "TerminateInstanceInAutoScalingGroup");
     });
 
     it("finishes what a killed service began, by asking the others about a server that is stopped", async () => {
         await refill();
         const leader = await agents.leader();
         agents.scaling.setOutage(true);
-        leader.metadata.announce({ targetState: "Terminated" });
+        // It is too late to wait for the load balancer.
+        leader.metadata.announce({ interruption: new Date() });
+        agents.scaling.terminate(leader.node.id);
         await pollUntil("it leads no more", 30_000, async () => (await agents.leader()) !== leader);
         await leader.agent().end("SIGKILL");
         await leader.startAgent();
@@ -134,7 +133,7 @@ describe("the node service, when its instance is to be ended", function () {
         );
         agents.scaling.setOutage(false);
         await drained(leader);
-        assert.match(actions(leader).join(), COMPLETED_ONCE);
+        assert.equal(actions(leader).filter((action) => action === "CompleteLifecycleAction").length, 1);
     });
 
     it("leaves through the others where its server is sealed, and where it is down", async () => {
@@ -143,13 +142,13 @@ describe("the node service, when its instance is to be ended", function () {
         await sleep(3_000);
         const sealed = await sealActiveNode(agents);
         assert.equal(sealed.hasGivenUp(), false);
-        sealed.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(sealed.node.id);
         await drained(sealed);
         await refill();
         const [down] = await agents.followers();
         assert.ok(down);
         await down.node.kill();
-        down.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(down.node.id);
         await drained(down);
     });
 
@@ -165,9 +164,9 @@ describe("the node service, when its instance is to be ended", function () {
         writeFileSync(program, stoppingAgent(stopped));
         await paused.agent().end("SIGKILL");
         await paused.startAgent(program);
-        paused.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(paused.node.id);
         await pollUntil("it is stopped in its turn", 60_000, () => Promise.resolve(existsSync(stopped)));
-        other.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(other.node.id);
         await drained(other);
         paused.agent().signal("SIGCONT");
         await pollUntil("it stays", 60_000, () =>
@@ -183,7 +182,7 @@ describe("the node service, when its instance is to be ended", function () {
     it("lets two of three leave that are noticed at once, and holds the third until there are others", async () => {
         await refill();
         const three = [await agents.leader(), ...(await agents.followers()).slice(0, 2)];
-        for (const { metadata } of three) metadata.announce({ targetState: "Terminated" });
+        for (const { node } of three) agents.scaling.terminate(node.id);
         const held = (): readonly ServedNode[] => three.filter((each) => each.node.isRunning());
         await pollUntil("two are drained", 60_000, () => Promise.resolve(held().length === 1));
         const [last] = held();
@@ -205,20 +204,21 @@ describe("the node service, when its instance is to be ended", function () {
         assert.ok(back && gone && noticed);
         await back.node.kill();
         await gone.node.kill();
-        noticed.metadata.announce({ interruption: new Date(), targetState: "Terminated" });
+        noticed.metadata.announce({ interruption: new Date() });
+        agents.scaling.terminate(noticed.node.id);
         await pollUntil("it has spoken", 20_000, () =>
             Promise.resolve(noticed.log().includes("stays in Raft")),
         );
         await pollUntil("its hook is held", 30_000, () => Promise.resolve(actions(noticed).length > 0));
         assert.match(noticed.log(), /stays in Raft: 2 of the 4 other voters are alive, and 3 are needed/);
-        assert.deepEqual(actions(noticed), ["RecordLifecycleActionHeartbeat"]);
+        assert.deepEqual([...new Set(actions(noticed))], ["RecordLifecycleActionHeartbeat"]);
         assert.equal((await members()).length, 5);
         assert.ok(noticed.node.isRunning());
         assert.equal(await agents.cluster.write("held", "1"), true);
         await back.startServer();
         await drained(noticed);
         // The number of heartbeats depends on how long the other node takes to come back.
-        assert.match(actions(noticed).join(), /^(RecordLifecycleActionHeartbeat,)+CompleteLifecycleAction$/);
+        assert.match(actions(noticed).join(), COMPLETED_ONCE);
         assert.equal(await agents.cluster.write("held", "2"), true);
     });
 
@@ -231,9 +231,11 @@ describe("the node service, when its instance is to be ended", function () {
         await agents.cluster.call("DELETE", role);
         // Its service is new, and has no token of before.
         const added = await agents.add();
-        added.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(added.node.id);
         await pollUntil("its hook is held", 60_000, () => Promise.resolve(actions(added).length > 0));
-        assert.match(added.log(), /signing in to the cluster: HTTP 400/);
+        await pollUntil("it says why", 60_000, () =>
+            /notices: .*signing in to the cluster: HTTP 400/.test(added.log()),
+        );
         assert.deepEqual([...new Set(actions(added))], ["RecordLifecycleActionHeartbeat"]);
         assert.ok((await members()).includes(added.node.id));
         await agents.cluster.call("PUT", role, { body: data });

@@ -215,7 +215,9 @@ describe("a node that sends its audit log", function () {
         logs.fault = "unavailable";
         await write(5);
         node.terminate();
-        await waitUntil("the hook is extended", () => countCalls("RecordLifecycleActionHeartbeat") > 0);
+        // The first heartbeat tells the node that its draining is over.
+        await waitUntil("the hook is extended", () => countCalls("RecordLifecycleActionHeartbeat") > 1);
+        assert.match(await on("cat", "/etc/openbao/server.hcl"), /"Connection" = \["close"\]/);
         assert.equal(await on("systemctl", "show", "-P", "ActiveState", SERVER), "inactive");
         assert.equal(countCalls("CompleteLifecycleAction"), 0);
         let missingAtTheEnd: readonly string[] | undefined;

@@ -38,7 +38,7 @@ describe("a cluster of HashiCorp's Vault", function () {
         await pollUntil("it has joined", 60_000, () =>
             Promise.resolve(!agents.scaling.isHeld(added.node.id)),
         );
-        leader.metadata.announce({ targetState: "Terminated" });
+        agents.scaling.terminate(leader.node.id);
         await pollUntil("it has left", 60_000, () => Promise.resolve(!leader.node.isRunning()));
         await agents.cluster.destroy(leader.node);
         await agents.cluster.waitUntilSettled();

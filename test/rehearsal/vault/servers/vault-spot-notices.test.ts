@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, describe, it } from "mocha";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import { pollUntil } from "../../../../tools/services/shared/poll";
+import { findHaproxy } from "../../../../tools/services/vault/haproxy";
 import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
 import { keepConfiguration } from "../../../../tools/services/vault/vault-cluster";
 import { foundOrSkip } from "../../../support/shared/skip";
@@ -44,6 +45,7 @@ describe("spot notices for all nodes but one", function () {
                 directory: mkdtempSync(join(tmpdir(), "portcullis-spot-")),
                 nodes,
                 cluster: { autopilot, change: keepConfiguration },
+                balancer: { haproxy: foundOrSkip(this, await findHaproxy()), lagMs: 20_000 },
             }));
             const { cluster, scaling } = started;
             const writer = startWriter(cluster, "spot", 200);
@@ -53,16 +55,12 @@ describe("spot notices for all nodes but one", function () {
                     const noticed = hitsLeader ? all.slice(0, -1) : all.slice(1);
                     const start = Date.now();
                     const interruption = new Date(start + NOTICE_MS);
-                    for (const { metadata } of noticed)
-                        metadata.announce({ interruption, ...(hitsLeader && { targetState: "Terminated" }) });
+                    for (const { metadata } of noticed) metadata.announce({ interruption });
                     await pollUntil("all have left", NOTICE_MS, () =>
                         noticed.every(({ hasGivenUp }) => hasGivenUp()),
                     );
                     console.log(`      ${noticed.length} nodes left in ${Date.now() - start} ms`);
-                    for (const { agent, node } of noticed) {
-                        await agent().end("SIGKILL");
-                        await cluster.destroy(node);
-                    }
+                    for (const { destroy } of noticed) await destroy();
                     assert.equal((await cluster.servers()).length, 1);
                     assert.equal(await cluster.write("alone", "x"), true);
 

@@ -17,14 +17,12 @@ export interface Writer {
     readonly refused: () => number;
     /** The longest time between two acknowledgements, in milliseconds. */
     readonly longestPause: () => number;
-    /** The sum of all times between two acknowledgements, as far as each was longer than this, in milliseconds. */
-    readonly pausesBeyond: (usual: number) => number;
     /** Ends after the write that is under way. */
     readonly stop: () => Promise<void>;
 }
 
 /** Starts it; between two writes it waits for so many milliseconds, 100 unless given. */
-export function startWriter(cluster: VaultCluster, prefix: string, pause = 100): Writer {
+export function startWriter(cluster: Pick<VaultCluster, "write">, prefix: string, pause = 100): Writer {
     const acknowledged = new Map<string, Acknowledged>();
     let refused = 0;
     let going = true;
@@ -48,7 +46,6 @@ export function startWriter(cluster: VaultCluster, prefix: string, pause = 100):
         acknowledged: () => acknowledged,
         refused: () => refused,
         longestPause: () => Math.max(...pauses()),
-        pausesBeyond: (usual) => pauses().reduce((sum, pause) => sum + Math.max(0, pause - usual), 0),
         stop: () => {
             going = false;
             return done;

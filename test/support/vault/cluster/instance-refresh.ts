@@ -1,10 +1,12 @@
-/** What an Auto Scaling group does in an instance refresh that replaces nodes one by one. */
+/** What an Auto Scaling group does to replace nodes: in an instance refresh, and after a spot interruption notice. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import type { NodeRelease } from "../../../../tools/services/vault/vault-cluster";
 import type { AgentCluster, ServedNode } from "./vault-agents";
 
-/** Nodes take turns to leave, of half a second each: on a busy machine one may miss several. */
-const LIMIT = 180_000;
+/** A node is drained for minutes, and on a busy machine it may then miss several turns to leave. */
+const LIMIT = 360_000;
+const SPOT_NOTICE_MS = 120_000;
 
 /** Whether the node's service has reported its instance unhealthy. */
 export function wantsReplacement({ scaling }: AgentCluster, { node }: ServedNode): boolean {
@@ -33,15 +35,30 @@ export async function refreshInstances(
         await pollUntil("a node may be replaced", LIMIT, () => Promise.resolve(left().some(isDue)));
         const [chosen] = left().filter(isDue);
         if (chosen === undefined) continue;
-        const { node } = await agents.launch(release);
-        await pollUntil(`${node.id} has joined`, LIMIT, () =>
-            Promise.resolve(!agents.scaling.isHeld(node.id)),
+        await launchInService(agents, release);
+        agents.scaling.terminate(chosen.node.id);
+        await pollUntil(
+            `${chosen.node.id} has left`,
+            LIMIT,
+            () => agents.scaling.getState(chosen.node.id) === "Terminating:Proceed",
         );
-        chosen.metadata.announce({ targetState: "Terminated" });
-        await pollUntil(`${chosen.node.id} has left`, LIMIT, () => Promise.resolve(!chosen.node.isRunning()));
-        await agents.cluster.destroy(chosen.node);
+        await chosen.destroy();
         replaced.push(chosen);
         await onReplaced();
     }
     return replaced;
+}
+
+/** Gives the instance its notice, and ends it two minutes later. Its replacement starts only then, as the slowest does. */
+export async function interruptInstance(agents: AgentCluster, served: ServedNode): Promise<void> {
+    const noticeMs = SPOT_NOTICE_MS / agents.pace;
+    served.metadata.announce({ rebalance: new Date(), interruption: new Date(Date.now() + noticeMs) });
+    await sleep(noticeMs);
+    await served.destroy();
+    await launchInService(agents, {});
+}
+
+async function launchInService(agents: AgentCluster, release: NodeRelease): Promise<void> {
+    const { node } = await agents.launch(release);
+    await pollUntil(`${node.id} has joined`, LIMIT, () => !agents.scaling.isHeld(node.id));
 }

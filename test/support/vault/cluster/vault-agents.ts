@@ -5,6 +5,7 @@ import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Context } from "mocha";
 import type { NodeSettings } from "../../../../components/vault/vault-cluster/node/settings";
+import { DEREGISTRATION_DELAY_SECONDS } from "../../../../components/vault/vault-cluster/resources/balancer";
 import { NODE_ROLE, buildNodeRole } from "../../../../provider/vault/initialization/configure";
 import { NODE_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
 import { startAutoScaling, type RunningScaling } from "../../../../tools/services/vault/auto-scaling";
@@ -26,6 +27,7 @@ import {
 } from "../../../../tools/services/vault/vault-cluster";
 import type { ClusterNode } from "../../../../tools/services/vault/vault-node";
 import { foundOrSkip } from "../../shared/skip";
+import { startAgentBalancer, type BalancerChoice } from "./agent-balancer";
 import { createTlsSecret } from "./tls-secret";
 
 export const AGENT = join(__dirname, "../../../../workloads/vault/node/agent.py");
@@ -44,6 +46,8 @@ export interface ServedNode {
     readonly startAgent: (program?: string) => Promise<void>;
     /** Starts its server again, which is down. */
     readonly startServer: () => Promise<void>;
+    /** Ends the instance, with its service and its data. */
+    readonly destroy: () => Promise<void>;
     /** Runs one command of the service's program to its end, in its environment but for what is given. */
     readonly run: (
         command: string,
@@ -69,6 +73,8 @@ export interface AgentsOptions {
     readonly cluster?: Pick<ClusterOptions, "autopilot" | "change">;
     /** The service of the first nodes. Default: today's, which later nodes always get. */
     readonly firstAgent?: string;
+    /** Default: the group has no load balancer, and its termination hook holds an instance at once. */
+    readonly balancer?: BalancerChoice;
 }
 
 export interface AgentCluster {
@@ -76,6 +82,9 @@ export interface AgentCluster {
     readonly moto: RunningMoto;
     readonly scaling: RunningScaling;
     readonly settings: NodeSettings;
+    readonly pace: number;
+    /** Waits until the load balancer uses exactly the running nodes, and returns its URL. */
+    readonly waitForBalancer: () => Promise<string>;
     readonly served: () => readonly ServedNode[];
     /** The node that leads, with its service. */
     readonly leader: () => Promise<ServedNode>;
@@ -98,12 +107,20 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
         secretAccessKey: randomBytes(30).toString("base64"),
         token: randomBytes(60).toString("base64"),
     };
+    const cluster = await startVaultCluster({ program, moto, directory, nodes, ...options.cluster });
+    const balancer = options.balancer && (await startAgentBalancer(cluster, options.balancer));
+    let served: readonly ServedNode[] = [];
     const scaling = await startAutoScaling({
         region: REGION,
         credentials: [credentials],
         joinHook: JOIN_HOOK,
+        drainingMs: balancer === undefined ? 0 : (DEREGISTRATION_DELAY_SECONDS * 1_000) / pace,
+        onChange: (id, state) => {
+            const instance = served.find(({ node }) => node.id === id);
+            if (state === "Terminating") instance?.metadata.announce({ targetState: "Terminated" });
+            if (instance !== undefined) balancer?.follow(instance.node, state);
+        },
     });
-    const cluster = await startVaultCluster({ program, moto, directory, nodes, ...options.cluster });
     await allowNodes(cluster);
     const settings: NodeSettings = {
         product: program.product,
@@ -121,7 +138,6 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
     };
     const settingsFile = join(directory, "node.json");
     writeFileSync(settingsFile, JSON.stringify(settings));
-    let served: readonly ServedNode[] = [];
     const serve = async (node: ClusterNode, ownAgent = AGENT): Promise<ServedNode> => {
         const metadata = await startInstanceMetadata({ id: node.id, address: node.address, credentials });
         const systemctl = join(directory, `${node.id}.systemctl`);
@@ -132,6 +148,7 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             AWS_ENDPOINT_URL_CLOUDWATCH: moto.url,
             AWS_ENDPOINT_URL_EC2: moto.url,
             AWS_ENDPOINT_URL_KMS: moto.url,
+            PORTCULLIS_CONFIGURATION: join(node.directory, "server.hcl"),
             PORTCULLIS_DISK: join(node.directory, "data"),
             PORTCULLIS_TLS: join(directory, "tls"),
             PORTCULLIS_SYSTEMCTL: systemctl,
@@ -166,7 +183,6 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             );
         };
         writeSystemctl(systemctl, node.process().pid);
-        await startAgent();
         const made: ServedNode = {
             node,
             metadata,
@@ -174,6 +190,10 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             startAgent,
             log,
             startServer: startServerAgain,
+            destroy: async () => {
+                await agent().end("SIGKILL");
+                await cluster.destroy(node);
+            },
             environment,
             run: (command, more) => runAgent(command, settingsFile, { ...environment, ...more }),
             hasGivenUp: () => /leaving: this node is out of Raft|Raft has removed this node/.test(log()),
@@ -187,10 +207,15 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
                 ),
         };
         served = [...served, made];
+        await startAgent().catch((error: unknown) => {
+            served = served.filter((other) => other !== made);
+            throw error;
+        });
         return made;
     };
     const close = async (): Promise<void> => {
         await Promise.all(served.map(({ agent }) => agent().end("SIGKILL")));
+        await balancer?.close();
         await cluster.close();
         await Promise.all([...served.map(({ metadata }) => metadata.close()), scaling.close(), moto.end()]);
     };
@@ -214,6 +239,9 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
         scaling,
         settings,
         close,
+        pace,
+        waitForBalancer: () =>
+            balancer?.waitForRouting() ?? Promise.reject(new Error("There is no balancer.")),
         served: () => served,
         leader: async () => {
             const [first] = await byLead();

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
 import { pollUntil } from "../../../../tools/services/shared/poll";
-import { callVaultApi } from "../../../../tools/services/vault/vault-calls";
+import { callVaultApi, sendVaultRequest } from "../../../../tools/services/vault/vault-calls";
 import { readBlock } from "../../shared/pages";
+import { isHandOverRefusal, type Refusal } from "../cluster/balanced-clients";
 import type { Instance } from "./cloud/auto-scaling-group";
 import { NODE_SETTINGS } from "./cloud/endpoints";
 import { API_PORT, SERVER_NAME, type Ground } from "./ground";
@@ -41,6 +42,12 @@ export async function findRoute({ workstation, office, region }: Ground) {
 
 /** Signs in with the administrator's present certificate. */
 export async function signIn(ground: Ground): Promise<Api> {
+    const token = await createToken(ground);
+    const { url, connection } = await findRoute(ground);
+    return (method, path, body) => callVaultApi(url, method, path, { ...connection, token, body });
+}
+
+async function createToken(ground: Ground): Promise<string> {
     const { workstation } = ground;
     const { url, connection } = await findRoute(ground);
     const identity = {
@@ -57,7 +64,7 @@ export async function signIn(ground: Ground): Promise<Api> {
         token = loginSchema.parse(answer).auth.client_token;
         return true;
     });
-    return (method, path, body) => callVaultApi(url, method, path, { ...connection, token, body });
+    return token;
 }
 
 /** Waits until Raft's voters are the group's five instances, and the balancer uses all of them. Gives the active one. */
@@ -77,7 +84,7 @@ export async function waitForFullCluster(ground: Ground, limit = 10 * MINUTES): 
         );
         assert.equal(group.inService.length, NODES);
         assert.equal(ids.length, NODES);
-        assert.equal((await group.balancer?.healthyTargets())?.length, NODES);
+        assert.ok(await group.balancer?.isSettledOn(group.running.map(({ address }) => address)));
         leader = group.running.find(({ id }) =>
             servers.some((server) => server.leader && server.node_id === id),
         );
@@ -127,20 +134,26 @@ export async function listNotes(api: Api): Promise<readonly string[]> {
     return schema.parse(await api("GET", "notes?list=true")).data.keys;
 }
 
-/** Writes a note twice a second during the work. Checks that every acknowledged one is there, and gives their paths. */
+/**
+ * Writes a note twice a second during the work, and tries each once. Checks that every acknowledged one is there, and
+ * that only a change of leader refuses any. Gives the paths of the acknowledged ones.
+ */
 export async function whileWriting(
     platform: Platform,
     prefix: string,
     work: () => Promise<unknown>,
 ): Promise<readonly string[]> {
-    const api = await signIn(platform);
+    const token = await createToken(platform);
+    const { url, connection } = await findRoute(platform);
     const acknowledged: string[] = [];
+    const refusals: Refusal["response"][] = [];
     let attempts = 0;
     const writer = setInterval(() => {
         const name = `${prefix}-${(attempts += 1)}`;
-        api("POST", `notes/${name}`, { name }).then(
-            () => acknowledged.push(name),
-            () => undefined,
+        sendVaultRequest(`${url}/v1/notes/${name}`, "POST", { ...connection, token, body: { name } }).then(
+            ({ status, text }) =>
+                status === 204 ? acknowledged.push(name) : refusals.push({ status, text }),
+            (error: unknown) => refusals.push({ status: 0, text: String(error) }),
         );
     }, 500);
     try {
@@ -149,12 +162,16 @@ export async function whileWriting(
         clearInterval(writer);
     }
     const written = [...acknowledged];
-    const stored = new Set(await listNotes(api));
+    const stored = new Set(await listNotes(await signIn(platform)));
     assert.deepEqual(
         written.filter((name) => !stored.has(name)),
         [],
     );
     console.log(`      ${written.length} of ${attempts} writes were acknowledged`);
-    assert.ok(written.length > attempts / 2);
+    assert.deepEqual(
+        refusals.filter((refusal) => !isHandOverRefusal(refusal)),
+        [],
+    );
+    assert.ok(written.length > attempts * 0.9);
     return written.map((name) => `notes/${name}`);
 }

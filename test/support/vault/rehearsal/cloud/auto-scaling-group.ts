@@ -1,8 +1,8 @@
 /** What Auto Scaling does with a declared group: launches and terminates instances, with hooks, refreshes and spot notices. */
 import { randomBytes, randomUUID } from "node:crypto";
-import type { Group, Hook, Subnet, Template } from "./account";
+import type { LoadBalancer } from "../../../../../tools/services/vault/load-balancer";
+import type { Balancer, Group, Hook, Subnet, Template } from "./account";
 import type { BootedInstance } from "./instance";
-import { INSTANCE_ADDRESSES, type LoadBalancer } from "./load-balancer";
 
 export type LifecycleState =
     | "Pending"
@@ -39,6 +39,14 @@ export interface Refresh {
 
 export type Launch = Pick<Instance, "id" | "address" | "template">;
 
+/** Every address that an instance can get. None is used twice. */
+export const INSTANCE_ADDRESSES = Array.from(
+    { length: 60 },
+    (_, index) => `10.0.${11 + (index % 3)}.${10 + index}`,
+);
+export const BALANCER_LAG_MS = 20_000;
+/** A termination that can wait ends its draining early, which saves the rehearsal's time, and gives a node less. */
+const MAX_DRAINING_SECONDS = 30;
 const SPOT_NOTICE_MS = 120_000;
 
 export class AutoScalingGroup {
@@ -46,6 +54,7 @@ export class AutoScalingGroup {
     /** The newest first. */
     readonly refreshes: Refresh[] = [];
     declared: Group | undefined;
+    declaredBalancer: Balancer | undefined;
     balancer: LoadBalancer | undefined;
 
     constructor(private readonly boot: (launch: Launch) => Promise<BootedInstance>) {}
@@ -86,7 +95,7 @@ export class AutoScalingGroup {
         for (const { address, state } of this.instances)
             await this.balancer?.setTarget(
                 address,
-                state === "InService" ? "ready" : state === "Terminating" ? "drain" : "maint",
+                state === "InService" ? "registered" : state === "Terminating" ? "draining" : "unused",
             );
     }
 
@@ -119,6 +128,11 @@ export class AutoScalingGroup {
         await this.#announce(instance);
     }
 
+    /** Deregisters the instance without waiting for its replacement. */
+    beginTermination(instance: Instance): void {
+        if (!instance.state.startsWith("Terminat")) this.#enter(instance, "Terminating");
+    }
+
     /** Ends the instance at once, with its volume. */
     async terminate(instance: Instance): Promise<void> {
         if (instance.state === "Terminated") return;
@@ -129,13 +143,14 @@ export class AutoScalingGroup {
     async #advance(instance: Instance): Promise<void> {
         const seconds = (Date.now() - instance.since) / 1_000;
         const hook = this.hookOf(instance);
+        const drainingSeconds = Math.min(
+            this.declaredBalancer?.deregistrationDelay ?? 0,
+            instance.interruption === undefined ? MAX_DRAINING_SECONDS : Infinity,
+        );
         if (Date.now() > (instance.interruption ?? Infinity)) await this.terminate(instance);
         else if (hook !== undefined && seconds > hook.HeartbeatTimeout)
             await this.completeHook(instance, hook.DefaultResult);
-        else if (
-            instance.state === "Terminating" &&
-            seconds > (this.balancer?.declared.deregistrationDelay ?? 0)
-        ) {
+        else if (instance.state === "Terminating" && seconds > drainingSeconds) {
             if (this.#hook("TERMINATING") === undefined) await this.terminate(instance);
             else this.#enter(instance, "Terminating:Wait");
         }

@@ -63,7 +63,7 @@ export function instanceHandlers(group: AutoScalingGroup): Handlers {
             return instances.length === 0 ? next() : success(call);
         },
         "elasticloadbalancing:DescribeTargetHealth": async (call) => {
-            const healthy = (await group.balancer?.healthyTargets()) ?? [];
+            const healthy = (await group.balancer?.listHealthyTargets()) ?? [];
             return success(call, {
                 TargetHealthDescriptions: group.inService.map(({ id, address }) => ({
                     Target: { Id: id },
@@ -78,6 +78,14 @@ export function instanceHandlers(group: AutoScalingGroup): Handlers {
                     toXml({ Instances: group.running.map(describeForGroup) }),
                 ),
             ),
+        "autoscaling:DescribeAutoScalingInstances": (call) =>
+            success(call, {
+                AutoScalingInstances: named(listOf(call, "InstanceIds.member")).map(describeForGroup),
+            }),
+        "autoscaling:TerminateInstanceInAutoScalingGroup": (call) => {
+            for (const instance of named([call.form.InstanceId])) group.beginTermination(instance);
+            return success(call);
+        },
         "autoscaling:CompleteLifecycleAction": onHeldInstance((instance, call) =>
             group.completeHook(instance, call.form.LifecycleActionResult ?? ""),
         ),

@@ -12,16 +12,17 @@ import { z } from "zod";
 import type { AwsMock } from "../../../../../tools/services/aws/mock";
 import { CANONICAL } from "../../../../../tools/services/aws/mock/images";
 import type { OpensslAuthority } from "../../../../../tools/services/pki/openssl-authority";
+import { LoadBalancer } from "../../../../../tools/services/vault/load-balancer";
 import { splice } from "../namespace";
 import type { Programs } from "../programs";
 import type { Account } from "./account";
-import { AutoScalingGroup, type Launch } from "./auto-scaling-group";
+import { AutoScalingGroup, BALANCER_LAG_MS, INSTANCE_ADDRESSES, type Launch } from "./auto-scaling-group";
 import { listAwsNames } from "./endpoints";
 import { bootInstance, type BootedInstance } from "./instance";
-import { BALANCER_ADDRESS, LoadBalancer } from "./load-balancer";
 import type { Rights } from "./rights";
 import { AWS_ADDRESS, METADATA_ADDRESS, PUBLIC_ADDRESS, Vpc } from "./vpc";
 
+const BALANCER_ADDRESS = "10.0.11.4";
 const READS = /^(Describe|Get|List|GET|HEAD)/;
 const RECONCILE_EVERY_MS = 1_000;
 
@@ -179,7 +180,7 @@ export class Region {
         this.vpc.setGroups(await this.account.securityGroups());
         this.group.declared = await this.account.group();
         this.group.balancer ??= await this.#startBalancer();
-        const balancerName = this.group.balancer?.declared.dnsName.toLowerCase();
+        const balancerName = this.group.declaredBalancer?.dnsName.toLowerCase();
         const aliases = [...(await this.account.aliases(this.options.vpcId))];
         this.#privateNames = new Map(
             aliases.filter(([, target]) => target === balancerName).map(([name]) => [name, BALANCER_ADDRESS]),
@@ -191,7 +192,16 @@ export class Region {
         const { programs, directory } = this.options;
         const [targetGroup] = this.group.declared?.TargetGroupARNs ?? [];
         const balancer = targetGroup === undefined ? undefined : await this.account.balancer(targetGroup);
-        return balancer && LoadBalancer.start(balancer, this.vpc, programs.haproxy, directory);
+        if (balancer === undefined) return undefined;
+        this.group.declaredBalancer = balancer;
+        return LoadBalancer.start(programs.haproxy, {
+            ...balancer,
+            directory,
+            listen: `${BALANCER_ADDRESS}:${balancer.listenerPort}`,
+            addresses: INSTANCE_ADDRESSES,
+            lagMs: BALANCER_LAG_MS,
+            prefix: (await this.vpc.addHost(BALANCER_ADDRESS, balancer.securityGroups)).enter,
+        });
     }
 
     /** The file is mounted, so it is changed in place. It is left alone otherwise: a reader could find it empty. */

@@ -59,7 +59,7 @@ test("the nodes' rights are one policy on one key, two secrets and one group", a
         Statement: { Action: string[]; Resource: string[] }[];
     };
     expect(Statement.map(({ Action, Resource }) => [Action.join(" "), Resource.join(" ")])).toEqual([
-        ["ec2:DescribeInstances", "*"],
+        ["autoscaling:DescribeAutoScalingInstances ec2:DescribeInstances", "*"],
         ["kms:Decrypt kms:DescribeKey kms:Encrypt", KEY_ARN],
         ["secretsmanager:GetSecretValue", SECRET_ARN],
         [
@@ -67,7 +67,7 @@ test("the nodes' rights are one policy on one key, two secrets and one group", a
             SECRET_ARN.replace("-AbCdEf", "-service-??????"),
         ],
         [
-            "autoscaling:CompleteLifecycleAction autoscaling:RecordLifecycleActionHeartbeat autoscaling:SetInstanceHealth autoscaling:SetInstanceProtection",
+            "autoscaling:CompleteLifecycleAction autoscaling:RecordLifecycleActionHeartbeat autoscaling:SetInstanceHealth autoscaling:SetInstanceProtection autoscaling:TerminateInstanceInAutoScalingGroup",
             `arn:aws:autoscaling:eu-west-3:${ACCOUNT}:autoScalingGroup:*:autoScalingGroupName/${CLUSTER}`,
         ],
         ["ssm:UpdateInstanceInformation", "*"],

@@ -33,7 +33,7 @@ const ASK = `
 import json, sys
 sys.dont_write_bytecode = True
 sys.path.insert(0, ${JSON.stringify(FOLDER)})
-from decisions import View, is_lost, get_leader_age, get_next_turn, find_reason_to_stay
+from decisions import View, is_lost, get_age, get_next_turn, find_reason_to_stay
 asked = json.load(sys.stdin)
 def view(members, alive):
     return View("host", "", "", frozenset(members), frozenset(members), frozenset(alive))
@@ -41,7 +41,7 @@ json.dump([
     [find_reason_to_stay(frozenset(c["voters"]), frozenset(c["alive"]), c["node"], c["nodes"]) for c in asked["leave"]],
     [is_lost(c["server"], c["joined"], view(c["members"], c["alive"]) if "members" in c else None, "me") for c in asked["lost"]],
     [get_next_turn(c["voters"], c["node"], c["now"], c["length"]) for c in asked["turns"]],
-    [str(get_leader_age(since, now)) for since, now in asked["leads"]],
+    [str(get_age(since, now)) for since, now in asked["leads"]],
 ], sys.stdout)
 `;
 

@@ -1,5 +1,6 @@
 """Tests the steps of a node that cannot be undone. AWS, the servers, the clock and systemd are mocks."""
 import base64
+import contextlib
 import gzip
 import hashlib
 import json
@@ -16,12 +17,14 @@ import agent
 import audit
 import boot
 import bootstrap
+import keep_alive
 import metrics
 import tls_files
 from audit_events import build_batches, build_messages
 from aws import Failure, send_request
 from cluster import Cluster
 from decisions import View
+from group import Group
 
 with patch.object(Path, "read_text", return_value='{"data": "", "configuration": "", "unit": "", "user": "vault"}'):
     import recover
@@ -64,9 +67,14 @@ class AgentTest(Isolated):
         node.aws, node.group, node.cluster = Mock(), Mock(), Mock()
         node.cluster.read_server_state.return_value = "open"
         node.group.list_instances.return_value = {}
+        self.disable_keep_alive = patch("agent.disable_keep_alive").start()
 
 
 class Leaving(AgentTest):
+    def setUp(self):
+        super().setUp()
+        self.node.is_hook_waiting = self.node.tried_closing = True
+
     def notify(self, *views):
         self.node.aws.read_metadata.side_effect = {"autoscaling/target-lifecycle-state": "Terminated"}.get
         self.node.cluster.read_view.side_effect = views
@@ -109,8 +117,6 @@ class Leaving(AgentTest):
             self.assert_stays()
 
     def test_delays_the_termination_even_if_it_cannot_sign_in(self):
-        self.notify(None)
-        self.clock.monotonic.return_value += 60
         with self.assertRaisesRegex(Failure, "denied"):
             self.notify(Failure("denied"))
         self.node.group.extend_hook.assert_called_once_with("leave")
@@ -139,6 +145,122 @@ class Leaving(AgentTest):
         self.notify()
         self.node.group.complete_hook.assert_called_once_with("leave")
 
+    def test_repeats_a_completion_that_aws_does_not_find_for_an_hour(self):
+        self.node.group.complete_hook.return_value = False
+        for seconds, count in ((0, 1), (2, 2), (3590, 3), (10, 3)):
+            self.clock.monotonic.return_value += seconds
+            self.notify(build_view(voters="bc"))
+            self.assertEqual(self.node.group.complete_hook.call_count, count)
+
+    def test_completes_the_hook_once(self):
+        self.node.group.complete_hook.side_effect = [False, True]
+        for _ in range(3):
+            self.notify(build_view(voters="bc"))
+        self.assertEqual(self.node.group.complete_hook.call_count, 2)
+
+
+class Draining(AgentTest):
+    HELD = {"autoscaling/target-lifecycle-state": "Terminated"}
+    # Two minutes after NOW.
+    SPOT = {"spot/instance-action": '{"action": "terminate", "time": "1970-01-01T01:42:00Z"}'}
+
+    def setUp(self):
+        super().setUp()
+        self.node.cluster.read_view.return_value = build_view()
+        self.node.cluster.reaches_active.return_value = False
+        self.node.group.extend_hook.return_value = False
+        self.node.group.list_staying.return_value = frozenset("abc")
+
+    def run_until(self, metadata, *seconds):
+        """Handles the notices at each of these times after NOW. Returns whether the node has left Raft."""
+        self.node.aws.read_metadata.side_effect = metadata.get
+        for each in seconds:
+            self.clock.time.return_value = self.clock.monotonic.return_value = NOW + each
+            with contextlib.suppress(Failure):
+                self.node.handle_notices()
+        return self.node.has_left
+
+    def test_serves_until_its_hook_holds_it(self):
+        self.node.cluster.read_view.return_value = build_view(leader="a")
+        self.assertFalse(self.run_until(self.HELD, 0, 100, 300))
+        self.node.cluster.call_signed_in.assert_not_called()
+        self.node.cluster.read_view.return_value = build_view()
+        self.node.group.extend_hook.return_value = True
+        self.assertTrue(self.run_until(self.HELD, 320, 322))
+        self.assertEqual(self.list_commands(), ["systemctl reload", "systemctl stop"])
+        self.node.group.request_termination.assert_not_called()
+
+    def test_leaves_in_the_end_if_auto_scaling_does_not_answer(self):
+        self.node.group.extend_hook.side_effect = Failure("outage")
+        self.assertFalse(self.run_until(self.HELD, 0, 329))
+        self.assertTrue(self.run_until(self.HELD, 331))
+
+    def test_turns_keep_alive_off_once_and_leaves_even_if_that_fails(self):
+        self.disable_keep_alive.side_effect = Failure("disk full")
+        self.node.group.extend_hook.return_value = True
+        self.assertTrue(self.run_until(self.HELD, 0, 2))
+        self.disable_keep_alive.assert_called_once_with("vault")
+
+    def test_an_interrupted_node_deregisters_at_once_and_leaves_before_its_end(self):
+        self.assertFalse(self.run_until(self.SPOT, 0, 30, 74))
+        self.node.group.request_termination.assert_called_once_with()
+        self.assertTrue(self.run_until(self.SPOT, 76))
+
+    def test_a_restarted_agent_keeps_the_time_of_the_interruption(self):
+        self.assertTrue(self.run_until({**self.SPOT, **self.HELD}, 76))
+
+    def test_an_interrupted_node_leaves_early_if_it_cannot_deregister(self):
+        self.node.group.request_termination.side_effect = Failure("denied")
+        self.assertFalse(self.run_until(self.SPOT, 0, 9))
+        self.assertTrue(self.run_until(self.SPOT, 11))
+
+    def test_one_failed_call_does_not_end_the_draining(self):
+        self.node.group.list_staying.side_effect = [Failure("throttled"), frozenset("bc"), frozenset("bc")]
+        self.assertFalse(self.run_until(self.HELD, -60, -2))
+        self.assertFalse(self.run_until({**self.SPOT, **self.HELD}, 0, 2, 60))
+
+    def test_a_node_that_left_early_keeps_its_server_while_that_forwards(self):
+        self.node.group.list_staying.return_value = frozenset("b")
+        self.node.cluster.reaches_active.return_value = True
+        self.assertTrue(self.run_until(self.SPOT, 0, 11, 74))
+        self.assertEqual(self.list_commands(), ["systemctl reload"])
+        self.run_until(self.SPOT, 76)
+        self.assertEqual(self.list_commands(), ["systemctl reload", "systemctl stop"])
+
+    def test_a_single_node_stays_registered_until_it_must_stop(self):
+        self.node.settings["nodes"] = 1
+        self.assertFalse(self.run_until(self.SPOT, 0, 74))
+        self.assertTrue(self.run_until(self.SPOT, 76))
+        self.node.group.request_termination.assert_not_called()
+
+    def test_only_the_api_listener_closes_connections(self):
+        path = self.folder / "server.hcl"
+        path.write_text('listener "tcp" {\n  api\n}\nlistener "tcp" {\n  metrics\n}\n')
+        with patch.dict(os.environ, PORTCULLIS_CONFIGURATION=str(path)):
+            keep_alive.disable_keep_alive("vault")
+            keep_alive.disable_keep_alive("vault")
+        self.assertRegex(path.read_text(), r'^listener "tcp" {\n.*"close".*\n  api\n}\nlistener "tcp" {\n  metrics')
+
+
+class GroupCalls(unittest.TestCase):
+    def setUp(self):
+        self.group = Group(Mock(), "vault")
+        self.query = self.group.aws.call_query
+
+    def test_tells_a_hook_that_is_not_found_from_other_errors(self):
+        for action in (self.group.complete_hook, self.group.extend_hook):
+            self.query.side_effect = ["", Failure("", "ValidationError"), Failure("slow down", "Throttling")]
+            self.assertEqual([action("hook"), action("hook")], [True, False])
+            with self.assertRaisesRegex(Failure, "slow down"):
+                action("hook")
+
+    def test_counts_no_instance_as_staying_that_is_terminating_or_unknown(self):
+        states = {"a": "InService", "b": "Pending:Wait", "c": "Terminating", "d": "Terminating:Wait"}
+        member = "<member><InstanceId>{}</InstanceId><LifecycleState>{}</LifecycleState></member>"
+        members = "".join(member.format(*each) for each in states.items())
+        self.query.return_value = f'<R xmlns="aws"><AutoScalingInstances>{members}</AutoScalingInstances></R>'
+        self.assertEqual(self.group.list_staying(frozenset("abcde")), set("ab"))
+
 
 class Membership(AgentTest):
     def check(self, *views):
@@ -154,6 +276,25 @@ class Membership(AgentTest):
         self.check(build_view())
         self.node.group.complete_hook.assert_called_once_with("join")
 
+    def test_repeats_a_launch_hook_that_aws_does_not_find_at_first(self):
+        self.node.group.complete_hook.side_effect = [False, False, True]
+        self.check(*[build_view()] * 4)
+        self.assertEqual(self.node.group.complete_hook.call_count, 3)
+
+    def test_a_rebooted_leader_is_protected_meanwhile_and_gives_the_hook_up(self):
+        self.node.group.complete_hook.return_value = False
+        self.check(build_view(leader="a"), build_view(leader="a"))
+        self.node.group.set_protection.assert_called_once_with(True)
+        for seconds in (1790, 20, 20):
+            self.clock.monotonic.return_value += seconds
+            self.check(build_view(leader="a"))
+        self.assertEqual(self.node.group.complete_hook.call_count, 3)
+
+    def test_a_draining_node_leaves_its_protection_alone(self):
+        self.node.noticed_at = NOW
+        self.check(build_view(leader="a"), build_view(leader="a"))
+        self.node.group.set_protection.assert_not_called()
+
     def test_is_replaced_only_after_three_absences_in_a_row(self):
         absent = build_view(voters="bc")
         self.check(absent, absent, None, absent, absent)
@@ -164,7 +305,7 @@ class Membership(AgentTest):
 
     def test_the_leader_is_protected_and_upgraded_last(self):
         old, new = ("", "template", 1, "old"), ("", "template", 2, "new")
-        self.node.completed_launch_hook = True
+        self.check(build_view())
         self.node.group.list_instances.side_effect = [{"a": old, "b": new, "c": last} for last in (old, new, new)]
         self.check(build_view(leader="a"), build_view(leader="a", alive="ab"))
         self.node.group.set_protection.assert_called_once_with(True)

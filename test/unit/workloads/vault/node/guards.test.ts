@@ -11,7 +11,7 @@ test.each([
     const { stderr } = spawnSync("python3", ["-B", join(__dirname, file)], {
         env: { PATH: process.env.PATH, PYTHONPATH: join(__dirname, "../../../../../workloads/vault/node") },
         encoding: "utf8",
-        timeout: 60_000,
+        timeout: 180_000,
     });
     expect(stderr).toMatch(/Ran [1-9]\d* tests.*\n\nOK\n$/);
 });

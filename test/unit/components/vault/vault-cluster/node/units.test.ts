@@ -59,3 +59,7 @@ test("Vault goes by its own names", () => {
     expect(lines).toContain("User=vault");
     expect(unit("openbao.service", { product: "vault" })).toEqual([]);
 });
+
+test("the agent may write only the TLS files and the server's configuration", () => {
+    expect(unit("portcullis-agent.service")).toContain("ReadWritePaths=/etc/portcullis/tls /etc/openbao");
+});

@@ -37,7 +37,7 @@ test("the target group asks for routing alone: a sealed node gets no calls, and 
         targetType: "instance",
         vpcId: "vpc-0a1b2c3d4e5f60718",
         preserveClientIp: "false",
-        deregistrationDelay: 30,
+        deregistrationDelay: 180,
         connectionTermination: true,
         healthCheck: {
             protocol: "HTTPS",

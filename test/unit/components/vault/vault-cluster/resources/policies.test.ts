@@ -22,7 +22,12 @@ test("the nodes' role: what the server needs, and what the service beside it nee
     expect(buildNodePolicy(place, objects)).toEqual({
         Version: "2012-10-17",
         Statement: [
-            { Sid: "FindPeers", Effect: "Allow", Action: ["ec2:DescribeInstances"], Resource: ["*"] },
+            {
+                Sid: "FindPeers",
+                Effect: "Allow",
+                Action: ["autoscaling:DescribeAutoScalingInstances", "ec2:DescribeInstances"],
+                Resource: ["*"],
+            },
             {
                 Sid: "Seal",
                 Effect: "Allow",
@@ -49,6 +54,7 @@ test("the nodes' role: what the server needs, and what the service beside it nee
                     "autoscaling:RecordLifecycleActionHeartbeat",
                     "autoscaling:SetInstanceHealth",
                     "autoscaling:SetInstanceProtection",
+                    "autoscaling:TerminateInstanceInAutoScalingGroup",
                 ],
                 Resource: [
                     "arn:aws:autoscaling:eu-west-3:123456789012:autoScalingGroup:*:autoScalingGroupName/example-vault",
