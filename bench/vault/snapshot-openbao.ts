@@ -96,9 +96,7 @@ export const snapshotRestore: Benchmark = {
         };
         await writeMarker("portcullis");
         const { manifest } = await save();
-        // A restore is detected by a value that changes, so the two snapshots must hold different values. Portcullis
-        // watches a random value that every `save` writes, and the baseline watches the secret "bulk/marker".
-        await save();
+        // The baseline detects its restore by "bulk/marker", so the two snapshots must hold different values.
         await writeMarker("baseline");
         const file = await saveWithCli();
         const subject = async (): Promise<void> => {

@@ -1,13 +1,14 @@
 /**
  * Defines `portcullis snapshot`, which manages Vault snapshots in S3. Each snapshot has a manifest (a JSON file that
- * describes it) and a canary (a random value written to Vault before the save, which identifies the restored data).
+ * describes it) and a canary (a random value written to Vault before the save, which a test restore reads back).
  */
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARY_MOUNT } from "../../../provider/vault/snapshot/canary-path";
-import { withExamples } from "../../shared/help";
+import { withExamples, withTable } from "../../shared/help";
 import { createPlainHttpOption } from "../../shared/plain-http-option";
 import type * as Actions from "./actions";
 import type { CopyFlags } from "./copy";
+import { UNKNOWN_EXIT_CODE } from "./restore/unknown";
 import type { BucketFlags, DrillFlags, PruneFlags, RestoreFlags, SaveFlags, MetricsFlags } from "./settings";
 
 /** Creates an option that can also be set by the environment variable `PORTCULLIS_SNAPSHOT_<variable>`. */
@@ -53,6 +54,15 @@ export function addVaultOptions(command: Command): Command {
             "name in the server's certificate (default: VAULT_TLS_SERVER_NAME)",
         )
         .addOption(createPlainHttpOption());
+}
+
+/** Adds the exit codes of a command that restores a snapshot. */
+export function withRestoreExitCodes(command: Command): Command {
+    return withTable(command, "Exit codes:", [
+        ["0", "the server was seen to replace its data"],
+        ["1", "failed, refused, or wrong usage"],
+        [String(UNKNOWN_EXIT_CODE), "the snapshot was sent, but it is unknown whether it was restored"],
+    ]);
 }
 
 function addLoginOptions(command: Command): Command {
@@ -152,7 +162,7 @@ function restoreCommand(): Command {
             );
         });
     return withExamples(
-        command,
+        withRestoreExitCodes(command),
         "portcullis snapshot restore latest --bucket backups --cluster main",
         "portcullis snapshot restore --file before-upgrade.snap",
     );
@@ -206,7 +216,7 @@ function drillCommand(): Command {
         (await loadActions()).drill(name, flags),
     );
     return withExamples(
-        command,
+        withRestoreExitCodes(command),
         "portcullis snapshot drill --bucket backups --cluster main --isolated \\\n" +
             "--server /usr/bin/vault --seal-file seal.hcl \\\n" +
             "--role-id-file role-id --secret-id-file secret-id",

@@ -1,7 +1,8 @@
-/** Runs a snapshot command: opens and closes the bucket, prints the result, and sets exit status 1 on failure. */
+/** Runs a snapshot command: opens and closes the bucket, prints the result, and sets the exit code. */
 import { openS3 } from "../../../provider/shared/bucket/s3";
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
 import { createReporter, type Reporter } from "../../shared/terminal/report";
+import { RestoreUnknown, UNKNOWN_EXIT_CODE } from "./restore/unknown";
 import type { BucketFlags } from "./settings";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
 
@@ -19,14 +20,24 @@ export async function runSnapshotAction(
     // Silence the AWS SDK's warning that future releases need a newer Node. Users cannot act on it: this package
     // chooses the SDK version.
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
-    try {
-        const { json, text } = await work(report);
+    const print = ({ json, text }: ActionResult): void => {
         const printsText = process.stdout.isTTY && flags.json !== true;
         process.stdout.write(printsText ? escapeMultiline(text) : `${JSON.stringify(json)}\n`);
+    };
+    try {
+        print(await work(report));
     } catch (error) {
-        report.logFailure(error);
-        process.exitCode = 1;
+        process.exitCode = error instanceof RestoreUnknown ? UNKNOWN_EXIT_CODE : 1;
+        if (error instanceof RestoreUnknown) print(describeUnknown(error));
+        else report.logFailure(error);
     }
+}
+
+function describeUnknown({ problem, remedy, isSealed: sealed }: RestoreUnknown): ActionResult {
+    return {
+        json: { result: "unknown", replaced: null, sealed, problem, remedy },
+        text: `${problem}\n${remedy}\n`,
+    };
 }
 
 export async function withStore<T>(

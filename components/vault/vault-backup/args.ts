@@ -20,8 +20,8 @@ export interface BackupVaultArgs {
     /** The name in the server's certificate, if it differs from the host in `address`. */
     serverName?: pulumi.Input<string>;
     /**
-     * The KV version 1 mount for the canary: a random value that is written before each save, and read back to verify a
-     * restore. Default: "portcullis-canary".
+     * The KV version 1 mount for the canary: a random value that is written before each save, and read back by a
+     * drill. Default: "portcullis-canary".
      */
     canaryMount?: pulumi.Input<string>;
     /**
@@ -274,8 +274,8 @@ export interface DrillArgs {
     /**
      * Confirms that the drill's pods can reach only S3, STS, KMS and a Pushgateway. A restored server revokes expired
      * leases at databases and cloud providers, even if production has renewed them. So unless this is true, the drill
-     * refuses a snapshot with secrets engines that issue such leases. True requires `egressCidrs`, because cloud APIs
-     * also use port 443. Default: false.
+     * refuses a snapshot with mounts that can act on other systems, or of Vault Enterprise. True requires
+     * `egressCidrs`, because cloud APIs also use port 443. Default: false.
      */
     isolated?: boolean;
 }

@@ -38,8 +38,8 @@ export interface AppRoleArgs {
 export interface SnapshotRoleArgs extends AppRoleArgs {
     /**
      * Path of the KV version 1 secrets engine that is created for the canary. The canary is an entry that
-     * `portcullis snapshot save` writes just before each snapshot; after a restore, it shows which snapshot was
-     * restored. If you change the path, set `--canary-mount` for saves as well. Default: "portcullis-canary".
+     * `portcullis snapshot save` writes just before each snapshot; a drill (test restore) reads it
+     * back. If you change the path, set `--canary-mount` for saves as well. Default: "portcullis-canary".
      */
     canaryMount?: string;
 }

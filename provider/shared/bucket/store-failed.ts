@@ -12,8 +12,13 @@ export interface StoreFeatures {
     readonly usesKms: boolean;
 }
 
+const NAME_TAKEN = /^(PreconditionFailed|ConditionalRequestConflict)/;
+
 /** S3 rejected a call, or did not respond. */
 export class StoreFailed extends PortcullisError {
+    /** Whether a write found that another has, or is about to have, the object's name. */
+    public readonly isNameTaken: boolean;
+
     constructor(
         operation: string,
         subject: string,
@@ -33,6 +38,7 @@ export class StoreFailed extends PortcullisError {
             cause,
         });
         this.name = "StoreFailed";
+        this.isNameTaken = NAME_TAKEN.test(reason);
     }
 }
 
@@ -56,7 +62,7 @@ function suggestSetting(operation: string, reason: string, features: StoreFeatur
 function chooseRemedy(operation: string, reason: string): string {
     // A conditional write found that the object already exists. This run may have written the object itself, in an
     // attempt whose response was lost.
-    if (reason.startsWith("PreconditionFailed")) {
+    if (NAME_TAKEN.test(reason)) {
         return "An object with this name already exists and was not changed. Run again.";
     }
     // The SDK raises the next two errors itself, before it sends a request.

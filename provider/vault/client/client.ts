@@ -38,6 +38,8 @@ export interface CallOptions {
     readonly retryWindowMs?: number;
     /** Whether to use a separate connection, which a load balancer may route to another node. */
     readonly newConnection?: boolean;
+    /** Asks for the response in a wrapping token that lasts this long. */
+    readonly wrapSeconds?: number;
 }
 
 export interface VaultResponse<T> {
@@ -131,7 +133,7 @@ export function createClientWithConnections(
         { target, agent }: Connection,
         method: string,
         path: string,
-        { token, body, atMostOnce = false }: CallOptions,
+        { token, body, wrapSeconds, atMostOnce = false }: CallOptions,
     ): Promise<HttpResponse | FailedAttempt> => {
         try {
             return await sendHttpRequest({
@@ -141,6 +143,7 @@ export function createClientWithConnections(
                     "X-Vault-Request": "true",
                     "Content-Type": "application/json",
                     ...(token === undefined ? {} : { "X-Vault-Token": token }),
+                    ...(wrapSeconds === undefined ? {} : { "X-Vault-Wrap-TTL": `${wrapSeconds}s` }),
                 },
                 body: body === undefined ? "" : JSON.stringify(body),
                 timeoutMs: timeoutMs ?? (atMostOnce ? AT_MOST_ONCE_TIMEOUT_MS : TIMEOUT_MS),

@@ -1,4 +1,4 @@
-/** Defines the path of the canary, a Vault entry that is written before each snapshot and checked after a restore. */
+/** Defines the path of the canary, a Vault entry that is written before each snapshot and read back by a drill. */
 
 /** The default mount, a KV version 1 secrets engine. */
 export const CANARY_MOUNT = "portcullis-canary";

@@ -1,4 +1,4 @@
-/** Reads and writes the canary, a Vault entry written just before a snapshot to verify a later restore. */
+/** Reads and writes the canary, a Vault entry written just before a snapshot so that a drill can read a known value. */
 import { randomBytes } from "node:crypto";
 import { z } from "zod";
 import { anySchema, type VaultServer } from "../client/client";
@@ -53,6 +53,16 @@ export async function readCanary(
 ): Promise<Canary | undefined> {
     const entry = await readEntry(server, token, mount);
     return entry === "foreign" ? undefined : entry;
+}
+
+/** No other save writes a canary's nonce, so if this is true, Vault has had the canary ever since it was written. */
+export async function isCanaryCurrent(
+    server: VaultServer,
+    token: string,
+    mount: string,
+    { nonce }: Canary,
+): Promise<boolean> {
+    return (await readCanary(server, token, mount).catch(() => undefined))?.nonce === nonce;
 }
 
 /**

@@ -26,7 +26,7 @@ const manifestSchema = z.object({
     savedAt: z.iso.datetime(),
     /**
      * A KV entry written just before the snapshot, which a restored server must contain. The nonce is not secret.
-     * Absent if the role could not write it.
+     * Absent if the role could not write it, or another save replaced it meanwhile.
      */
     canary: z
         .object({

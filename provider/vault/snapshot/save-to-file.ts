@@ -1,4 +1,5 @@
 /** Saves a Vault snapshot to a local file, atomically. */
+import { randomUUID } from "node:crypto";
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ActiveNode } from "./active-node";
@@ -20,7 +21,8 @@ export async function saveSnapshotToFile(
     // A new folder is usually in the program's repository.
     if ((await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined)
         await writeFile(join(folder, ".gitignore"), "*\n");
-    const partialPath = `${path}.part`;
+    // Overlapping saves may have the same path.
+    const partialPath = `${path}.${randomUUID()}.part`;
     const file = await open(partialPath, "w", 0o600);
     try {
         const archive = await downloadAndVerify(node, token, { onBlock: (block) => file.writeFile(block) });

@@ -3,6 +3,7 @@
  * It uploads the archive, verifying it on the way. Finally it writes the manifest, a JSON file that marks the snapshot
  * as complete.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { PortcullisError } from "../../shared/errors";
 import type { Connection, VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
@@ -13,7 +14,7 @@ import { connectToActiveNode, type ActiveNode } from "./active-node";
 import type { ArchiveInfo } from "./archive/archive";
 import type { Block } from "./archive/blocks";
 import { startCheckThread } from "./archive/check-thread";
-import { findCanaryMount, renewCanary, writeCanary } from "./canary";
+import { findCanaryMount, isCanaryCurrent, renewCanary, writeCanary } from "./canary";
 import { CANARY_KEY, CANARY_MOUNT } from "./canary-path";
 import { downloadSnapshot } from "./download";
 import { isStandbyDownload, transferWithActiveNode } from "./http-balancer";
@@ -24,6 +25,7 @@ import { serializeManifest, type Manifest } from "./manifest";
 import { validateLocation, manifestKey, formatSnapshotId, snapshotKey, type SnapshotLocation } from "./names";
 import { SnapshotRefused } from "./errors";
 import type { ObjectStore } from "../../shared/bucket/store";
+import { StoreFailed } from "../../shared/bucket/store-failed";
 
 export interface SaveOptions {
     readonly vault: VaultTarget;
@@ -63,6 +65,7 @@ export interface SavedSnapshot {
 
 /** The number of blocks being checked or uploaded while the next one downloads. */
 const MAX_BLOCKS_IN_FLIGHT = 2;
+const MAX_ATTEMPTS = 10;
 
 /**
  * Saves a snapshot of the active node. After a failure, the bucket has either no snapshot object or one without a
@@ -81,7 +84,7 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
             return session.token;
         };
         try {
-            return await saveFromNode(node, signIn, options);
+            return await retryTakenName(() => saveFromNode(node, signIn, options));
         } catch (error) {
             throw explainNamespaceError(error, sessions[0]?.namespace);
         } finally {
@@ -89,6 +92,18 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
         }
     } finally {
         node.close();
+    }
+}
+
+/** Saves without a canary may begin in the same second, at the same Raft index. The bucket gives their name to one. */
+async function retryTakenName(save: () => Promise<SavedSnapshot>): Promise<SavedSnapshot> {
+    for (let attempt = 1; ; attempt += 1) {
+        try {
+            return await save();
+        } catch (error) {
+            if (!(error instanceof StoreFailed && error.isNameTaken) || attempt === MAX_ATTEMPTS) throw error;
+            await backOff(attempt);
+        }
     }
 }
 
@@ -102,25 +117,23 @@ async function saveFromNode(
     const canaryMount = await findCanaryMount(node.server, token, options.canaryMount, options.namespace);
     const health = await identifyServer(node.server);
     const inventory = await tryReadInventory(node.server, token, report);
-    const startedAt = new Date();
-    const canary = await renewCanary(node.server, token, canaryMount, startedAt).catch((error: unknown) => {
-        skipCanary(error, options);
-        return undefined;
-    });
-    const minIndex = await node.readIndex();
-    if (canary !== undefined) report({ event: "canary", index: minIndex });
+    const { startedAt, written, minIndex } = await beginSave(node, token, canaryMount, options);
+    if (written !== undefined) report({ event: "canary", index: minIndex });
 
     const id = formatSnapshotId(startedAt, minIndex);
     const key = snapshotKey(location, id);
     const archive = await transferWithActiveNode(node, isStandbyDownload, (connection) =>
         uploadArchive(connection, token, key, options, (info) => {
-            assertSnapshotIsFresh(info.index, minIndex, canary?.lastGood?.index ?? 0);
+            assertSnapshotIsFresh(info.index, minIndex, written?.lastGood?.index ?? 0);
         }),
     );
     if (Date.now() - startedAt.getTime() > longTransferMs) {
         // The first token may have expired, so log in again. If that login fails, try the first token anyway.
         token = await signIn().catch(() => token);
     }
+    // An overlapping save may have replaced the canary before the snapshot.
+    const canary =
+        written && (await isCanaryCurrent(node.server, token, canaryMount, written)) ? written : undefined;
     // Read the inventory again, to detect changes during the snapshot. Skip this if the first read failed, to avoid a
     // second warning.
     const inventoryAfter = inventory && (await tryReadInventory(node.server, token, report));
@@ -150,6 +163,28 @@ async function saveFromNode(
         report({ event: "warning", text });
     });
     return { key, manifest };
+}
+
+/**
+ * Writes the canary, and reads the Raft index. Of saves that read the same index, at most one finds its own canary
+ * afterwards. The others begin again, so that their names differ even in a store that has no conditional writes.
+ */
+async function beginSave(node: ActiveNode, token: string, mount: string, options: SaveOptions) {
+    for (let attempt = 1; ; attempt += 1) {
+        const startedAt = new Date();
+        const written = await renewCanary(node.server, token, mount, startedAt).catch((error: unknown) => {
+            skipCanary(error, options);
+            return undefined;
+        });
+        const minIndex = await node.readIndex();
+        const isAlone = written === undefined || (await isCanaryCurrent(node.server, token, mount, written));
+        if (isAlone || attempt === MAX_ATTEMPTS) return { startedAt, written, minIndex };
+        await backOff(attempt);
+    }
+}
+
+function backOff(attempt: number): Promise<void> {
+    return sleep(Math.random() * attempt * 1_000);
 }
 
 async function identifyServer(server: VaultServer): Promise<Health> {

@@ -10,10 +10,16 @@ import { listen, type Listening } from "../../../emulators/shared/listening";
 import { findFreePorts } from "../../../tools/services/shared/server";
 import type { Pair } from "../shared/holders";
 
-/** What becomes of a call: HTTP 500, HTTP 403, no answer at all, an answer made of the server's, or the server's own where undefined. */
+/** What becomes of a call: HTTP 500, HTTP 403, no answer at all, HTTP 204 without passing it on, an answer made of the server's, or the server's own where undefined. */
 export type Interceptor = (
     incoming: IncomingMessage,
-) => "refuse" | "deny" | "cut" | ((answer: IncomingMessage, outgoing: ServerResponse) => void) | undefined;
+) =>
+    | "refuse"
+    | "deny"
+    | "cut"
+    | "swallow"
+    | ((answer: IncomingMessage, outgoing: ServerResponse) => void)
+    | undefined;
 
 export interface ProxyOptions {
     /** Its certificate; plain HTTP unless given. */
@@ -84,6 +90,10 @@ export class InterceptingProxy {
         }
         if (change === "cut") {
             incoming.resume().on("end", () => outgoing.destroy());
+            return;
+        }
+        if (change === "swallow") {
+            incoming.resume().on("end", () => outgoing.writeHead(204).end());
             return;
         }
         const { method, headers, url = "/" } = incoming;

@@ -6,8 +6,8 @@
 import { drillSnapshot, type DrillEvent, type DrillResult } from "./drill";
 import { findSnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { StoreFailed } from "../../../../provider/shared/bucket/store-failed";
 import { writeReceipt, type Receipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
+import { DrillFailed } from "./failed";
 import { readNodeOptions, isIsolated } from "./settings";
 import { createMetricsReporter } from "../metrics";
 import { formatSize, type Reporter } from "../../../shared/terminal/report";
@@ -57,7 +57,8 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
                     printEvent(report, event);
                 },
             }).catch(async (error: unknown) => {
-                if (!abortController.signal.aborted && isFailedRestore(error)) await leaveReceipt("failed");
+                if (!abortController.signal.aborted && error instanceof DrillFailed)
+                    await leaveReceipt("failed");
                 throw error;
             });
             const durationMs = Math.round(performance.now() - started);
@@ -70,12 +71,6 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
     // server may still be pending and would keep the process alive.
     if (process.exitCode !== undefined) process.exit();
     for (const signal of STOP_SIGNALS) process.off(signal, stop);
-}
-
-/** Wrong settings and an unreachable bucket say nothing about the snapshot, so they leave the last receipt in place. */
-function isFailedRestore(error: unknown): boolean {
-    if (error instanceof StoreFailed) return false;
-    return !(error instanceof PortcullisError && error.code === "InvalidConfiguration");
 }
 
 function warnAboutReceipt(report: Reporter, error: unknown): void {
@@ -141,7 +136,7 @@ function printEvent(report: Reporter, event: DrillEvent): void {
             report.log(event, event.text);
             return;
         case "taken":
-            report.log(event, "The server accepted the snapshot, and is restarting with it.");
+            report.log(event, "The server accepted the snapshot. Waiting for it to be applied.");
             return;
         case "answering":
             report.log(event, "The server has the snapshot's data. Comparing the data with the manifest.");

@@ -7,17 +7,27 @@ import { z } from "zod";
 import { createVaultClient, type VaultServer } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { readHealth } from "../../../../provider/vault/client/node-status";
-import { connectToActiveNode } from "../../../../provider/vault/snapshot/active-node";
+import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { readCanary } from "../../../../provider/vault/snapshot/canary";
 import { diffInventory, readInventory, type Inventory } from "../../../../provider/vault/snapshot/inventory";
 import { logIn, type Login, type LoginSession } from "../../../../provider/vault/snapshot/login";
 import { getInventorySpan, type Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { uploadAndWait, type RestoreEvent } from "../restore/restore";
+import type { ArchiveInfo } from "../../../../provider/vault/snapshot/archive/archive";
+import { uploadAndConfirm } from "../restore/outcome";
+import type { RestoreEvent } from "../restore/restore";
+import { sendSnapshot } from "../restore/send";
+import { isSealMismatch, otherSealKeyError } from "../restore/upload";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { checkSealKey } from "../restore/seal-key";
 import { StateReader } from "../restore/state-reader";
-import { verifySnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
+import {
+    streamVerifiedSnapshot,
+    verifySnapshot,
+    type SnapshotRef,
+} from "../../../../workloads/vault/snapshot-jobs/verify";
+import { disarmArchive, packSealedSums } from "./disarm";
+import { blameSnapshot, DrillFailed } from "./failed";
 import { findMemoryWarning } from "./memory";
 import { withNode, type DrillNode, type NodeOptions } from "./node";
 import { assertNoExternalEffects } from "./external-effects";
@@ -54,24 +64,22 @@ export interface DrillResult {
 /**
  * Verifies the snapshot against its manifest, and only then starts a server and restores into it. The server and its
  * folder are always removed afterwards.
- * @throws SnapshotRefused if the snapshot fails the drill; StoreFailed, VaultRefusal, VaultUnreachable; PortcullisError
- * `InvalidConfiguration` if the server's program or the work folder is unusable
+ * @throws DrillFailed if the snapshot is bad; RestoreUnknown; any other PortcullisError if it could not be tested
  */
 export async function drillSnapshot(options: DrillOptions): Promise<DrillResult> {
     const { store, snapshot, isolated, report, node, signal } = options;
     const stopped = rejectOnAbort(signal);
     // A restored server revokes expired leases, which production may have renewed and may still use. But isolation
     // would not help with a Shamir seal, which has no key id, so that cause is named first.
-    const inventories = getInventorySpan(snapshot.manifest);
     const mayBeShamir = snapshot.manifest.sealKey === undefined;
-    if (!mayBeShamir) assertNoExternalEffects(inventories, isolated);
+    if (!mayBeShamir) assertNoExternalEffects(snapshot.manifest, isolated);
     const state = new StateReader();
     let bytesRead = 0;
     const onChunk = (chunk: Uint8Array): void => {
         report({ event: "reading", bytes: (bytesRead += chunk.length), of: snapshot.manifest.size });
     };
-    const verification = verifySnapshot(store, snapshot, onChunk, state.add);
-    const { sha256, sealKey } = await Promise.race([verification, stopped]);
+    const verification = verifySnapshot(store, snapshot, onChunk, state.add).catch(blameSnapshot);
+    const archive = await Promise.race([verification, stopped]);
     if (state.info.sealType === "shamir") {
         throw invalidSettingError(
             "--seal-file",
@@ -79,18 +87,18 @@ export async function drillSnapshot(options: DrillOptions): Promise<DrillResult>
             "Check the archive with `portcullis snapshot verify`. To test a restore, restore it to a spare server with --force-shamir, and unseal that server.",
         );
     }
-    if (mayBeShamir) assertNoExternalEffects(inventories, isolated);
-    report({ event: "whole", sha256 });
+    if (mayBeShamir) assertNoExternalEffects(snapshot.manifest, isolated);
+    report({ event: "whole", sha256: archive.sha256 });
     const warning = findMemoryWarning(snapshot.manifest.size);
     if (warning !== undefined) report({ event: "warning", text: warning });
     report({ event: "starting", program: node.program });
-    return withNode(node, (startedNode) => restoreAndCompare(startedNode, options, sealKey), stopped);
+    return withNode(node, (startedNode) => restoreAndCompare(startedNode, options, archive), stopped);
 }
 
 async function restoreAndCompare(
     node: DrillNode,
     options: DrillOptions,
-    sealKey: string | undefined,
+    { sealKey, sealedSums }: ArchiveInfo,
 ): Promise<DrillResult> {
     const { store, snapshot, report } = options;
     report({ event: "started", address: node.target.address });
@@ -100,15 +108,18 @@ async function restoreAndCompare(
     const activeNode = await connectToActiveNode(node.target);
     try {
         await checkSealKey(activeNode, token, sealKey);
+        await assertSealOpens(activeNode, token, sealedSums);
         const uploadStartMs = performance.now();
-        await uploadAndWait(activeNode, {
+        await uploadAndConfirm(activeNode, {
             token,
-            store,
-            snapshot,
+            size: snapshot.manifest.size,
+            read: () => streamVerifiedSnapshot(store, snapshot),
+            rewrite: disarmArchive,
+            signal: node.exited,
             report: (event) => {
                 if (event.event !== "forcing") report(event);
             },
-        });
+        }).catch(blameSnapshot);
         const restoredMs = Math.round(performance.now() - uploadStartMs);
         report({ event: "answering", restoredMs });
         const { manifest } = snapshot;
@@ -121,6 +132,16 @@ async function restoreAndCompare(
     } finally {
         activeNode.close();
     }
+}
+
+/** Has the server open the archive's sealed digests, which it skips for the forced upload that follows. */
+async function assertSealOpens(node: ActiveNode, token: string, sealedSums: string): Promise<void> {
+    const chunks = packSealedSums(sealedSums);
+    await sendSnapshot(await node.confirmActive(), token, { chunks }).catch((error: unknown) => {
+        if (isSealMismatch(error)) throw otherSealKeyError();
+        const messages = error instanceof VaultRefusal ? error.serverMessages : [];
+        if (!messages.some((text) => text.includes("failed checking integrity"))) throw error;
+    });
 }
 
 const initSchema = z.object({ root_token: z.string().min(1) });
@@ -200,10 +221,10 @@ async function compareInventory(
 
 const MAX_LISTED = 20;
 
-function mismatchError(differences: readonly string[], { id }: Manifest): SnapshotRefused {
+function mismatchError(differences: readonly string[], { id }: Manifest): DrillFailed {
     const omitted = differences.length - MAX_LISTED;
     const overflowNote = omitted > 0 ? `; and ${omitted} more` : "";
-    return new SnapshotRefused(
+    return new DrillFailed(
         `The server restored from ${id} does not match the snapshot's manifest: ${differences.slice(0, MAX_LISTED).join("; ")}${overflowNote}.`,
         "Save a new snapshot, and run the drill again. If that fails too, do not rely on these snapshots: compare the production server with the differences listed here.",
     );

@@ -7,32 +7,31 @@ const EXCERPT_LINES = 4;
 const MAX_LINE_LENGTH = 300;
 /** The message that Vault and OpenBao log when they cannot open restored data. */
 const RESTORE_FAILED = /raft snapshot restore failed/;
-/** No audit device could be set up, or none could write. The server then refuses every request. */
-const AUDIT_FAILED = /\[ERROR\].*(failed to setup audit table|failed to audit (request|response))/;
+const RESTORE_BEGUN = /applying snapshot/;
 
 export interface NodeLog {
     readonly add: (text: string) => void;
     /** Returns the last error lines, or else the last lines, joined and with secrets redacted. */
     readonly excerpt: () => string;
     readonly hasFailedRestore: () => boolean;
-    readonly hasFailedAudit: () => boolean;
+    readonly hasBegunRestore: () => boolean;
     /** Returns a warning if the logged server version is newer than the tested ones. */
     readonly versionWarning: () => string | undefined;
 }
 
 export function createNodeLog(secrets: readonly string[]): NodeLog {
     let logTail = "";
-    let hasFailedRestore = false;
+    let [hasBegunRestore, hasFailedRestore] = [false, false];
     let versionMatch: RegExpExecArray | null = null;
     return {
         add: (chunk) => {
             logTail = (logTail + chunk).slice(-MAX_BUFFER_LENGTH);
+            hasBegunRestore ||= RESTORE_BEGUN.test(logTail);
             hasFailedRestore ||= RESTORE_FAILED.test(logTail);
             versionMatch ??= /Version: (OpenBao|Vault) v(\d+\.\d+\.\d+)\D/.exec(logTail);
         },
         excerpt: () => {
-            // Skip JSON lines: an audit device from the snapshot may also write to standard output.
-            const lines = logTail.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("{"));
+            const lines = logTail.split("\n").filter((line) => line.trim() !== "");
             const errors = lines.filter((line) => /\[ERROR\]|error/i.test(line));
             const excerptLines = (errors.length === 0 ? lines : errors).slice(-EXCERPT_LINES);
             return redactSecrets(
@@ -42,7 +41,7 @@ export function createNodeLog(secrets: readonly string[]): NodeLog {
             );
         },
         hasFailedRestore: () => hasFailedRestore,
-        hasFailedAudit: () => AUDIT_FAILED.test(logTail),
+        hasBegunRestore: () => hasBegunRestore,
         versionWarning: () =>
             untestedVersionWarning(
                 versionMatch?.[1] === "Vault" ? "vault" : "openbao",

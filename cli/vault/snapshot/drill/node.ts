@@ -11,11 +11,11 @@ import { createVaultClient, type VaultTarget } from "../../../../provider/vault/
 import { VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { locatePage } from "../../../../provider/shared/manual";
 import { createNodeCertificate } from "./certificate";
 import { startWatchdog, type Watchdog } from "./watchdog";
 import { formatNodeConfig, getNodePaths } from "./node-config";
 import { buildNodeEnvironment, buildProxyEnvironment, readTrustedCas } from "./node-environment";
+import { DrillFailed } from "./failed";
 import { killedError } from "./memory";
 import { createNodeLog, type NodeLog } from "./node-log";
 import { listSealSecrets, type SealBlock } from "./seal-block";
@@ -45,10 +45,10 @@ export interface NodeOptions {
 export interface DrillNode {
     readonly target: VaultTarget;
     readonly log: NodeLog;
+    readonly exited: AbortSignal;
 }
 
 interface RunningNode extends DrillNode {
-    readonly isRunning: () => boolean;
     /** Rejects if the server exits unexpectedly or logs a failed restore. Never resolves. */
     readonly failed: Promise<never>;
     readonly stop: () => Promise<void>;
@@ -130,11 +130,12 @@ async function launchServer(
         stdio: ["ignore", "pipe", "pipe"],
     });
     const log = createNodeLog(listSealSecrets(seal));
-    const state = { isStopping: false, hasExited: false };
+    const state = { isStopping: false };
+    const exit = new AbortController();
     const exited = new Promise((done) => {
         child.once("exit", done).once("error", done);
     }).then(() => {
-        state.hasExited = true;
+        exit.abort();
     });
     const failed = new Promise<never>((_, reject) => {
         child.once("error", (error) => {
@@ -147,8 +148,7 @@ async function launchServer(
         for (const stream of [child.stdout, child.stderr]) {
             stream.setEncoding("utf8").on("data", (text: string) => {
                 log.add(text);
-                if (log.hasFailedAudit()) reject(auditFailedError(log));
-                else if (log.hasFailedRestore()) reject(restoreFailedError(log));
+                if (log.hasFailedRestore()) reject(restoreFailedError(log));
             });
         }
     });
@@ -158,11 +158,11 @@ async function launchServer(
     return {
         target: { address: `https://127.0.0.1:${ports.api}`, caCertificatePem: certificatePem },
         log,
-        isRunning: () => !state.hasExited,
+        exited: exit.signal,
         failed,
         stop: async () => {
             state.isStopping = true;
-            if (child.pid === undefined || state.hasExited) return;
+            if (child.pid === undefined || exit.signal.aborted) return;
             child.kill("SIGTERM");
             const killTimer = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
             await exited;
@@ -174,12 +174,9 @@ async function launchServer(
 const POLL_INTERVAL_MS = 200;
 
 /** Waits until the server responds with its own TLS certificate, which rules out another process on the same port. */
-async function waitUntilResponding(
-    { target, log, isRunning }: RunningNode,
-    timeoutMs: number,
-): Promise<void> {
+async function waitUntilResponding({ target, log, exited }: RunningNode, timeoutMs: number): Promise<void> {
     const deadline = Date.now() + timeoutMs;
-    while (Date.now() < deadline && isRunning()) {
+    while (Date.now() < deadline && !exited.aborted) {
         const server = createVaultClient(target, undefined, { retryWindowMs: 0, timeoutMs: 5_000 });
         try {
             await readSealStatus(server);
@@ -190,7 +187,7 @@ async function waitUntilResponding(
             server.close();
         }
     }
-    if (!isRunning()) {
+    if (exited.aborted) {
         // The server has exited. Let the caller see `failed` reject first: that error has the exit status.
         await sleep(5_000);
     }
@@ -225,6 +222,7 @@ function spawnError(program: string, error: Error): Error {
 
 function unexpectedExitError(exitStatus: string, log: NodeLog): Error {
     if (exitStatus === "SIGKILL") return killedError();
+    if (log.hasBegunRestore()) return restoreFailedError(log);
     return new SnapshotRefused(
         `The drill's server exited unexpectedly (${exitStatus}).${quoteLog(log)}`,
         "Check the server's log. Usually the server cannot use its seal key: the key is missing, access is denied, or the key service is unreachable. From 2.7 on, OpenBao also needs the seal's plugin: set --seal-plugin, or `drill.sealPlugin` of VaultBackup.",
@@ -232,16 +230,9 @@ function unexpectedExitError(exitStatus: string, log: NodeLog): Error {
 }
 
 function restoreFailedError(log: NodeLog): Error {
-    return new SnapshotRefused(
+    return new DrillFailed(
         `The drill's server accepted the snapshot, but cannot decrypt or load its data.${quoteLog(log)}`,
         "Check the server's log, and that the drill runs the same product and version as the cluster.",
-    );
-}
-
-function auditFailedError(log: NodeLog): Error {
-    return new SnapshotRefused(
-        `The snapshot was restored, but none of its audit devices can write from the drill, so the server refuses every request.${quoteLog(log)}`,
-        `Add a device that works anywhere to your cluster: \`vault audit enable -path=stdout file file_path=stdout\`. Then save a new snapshot, and run the drill again. See "Audit devices" in ${locatePage("docs/reference/vault-backup.md")}.`,
     );
 }
 

@@ -1,7 +1,7 @@
 /** Defines `portcullis snapshot rebuild`, which replaces the nodes of a VaultCluster with ones that have a snapshot. */
 import { Command } from "commander";
 import { withExamples } from "../../../shared/help";
-import { addBucketOptions, addVaultOptions } from "../command";
+import { addBucketOptions, addVaultOptions, withRestoreExitCodes } from "../command";
 import type { RebuildFlags } from "./action";
 
 export function rebuildCommand(): Command {
@@ -38,7 +38,7 @@ export function rebuildCommand(): Command {
         },
     );
     return withExamples(
-        command,
+        withRestoreExitCodes(command),
         "portcullis snapshot rebuild latest --group vault \\\n--bucket backups --cluster main",
         "portcullis snapshot rebuild --file before-upgrade.snap --group vault \\\n--discard i-0123456789abcdef0",
     );

@@ -1,5 +1,6 @@
 /** Runs a rebuild: looks at AWS and Vault, takes the step that follows from them, and repeats until it is finished. */
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import { RestoreUnknown } from "../restore/unknown";
 import { decideStep, type Step } from "./next-step";
 import type { Progress } from "./progress";
 import type { ActiveAnswer, Answer, Situation } from "./situation";
@@ -244,7 +245,11 @@ async function takeStep({ group, vault, source }: RebuildOptions, step: Step): P
                 digest,
                 temporaryId: active.clusterId,
             });
-            return source.restore(token);
+            return source.restore(token).catch((error: unknown) => {
+                if (!(error instanceof RestoreUnknown)) throw error;
+                const remedy = `Check the log of ${node.id}, and run the same command again. It resumes if the node has the snapshot's data, and otherwise starts over.`;
+                throw new RestoreUnknown(error.reason, remedy);
+            });
         }
         case "wait":
         case "finish":

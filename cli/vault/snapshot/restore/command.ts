@@ -1,11 +1,8 @@
-/**
- * Implements `portcullis snapshot restore`: asks for confirmation, restores a Vault snapshot, and prints the outcome.
- * The "canary" is a random value written to Vault before the save. Reading it back shows that the restore worked.
- */
+/** Implements `portcullis snapshot restore`: asks for confirmation, restores a Vault snapshot, and prints the result. */
 import { escapeControls } from "../../../../provider/shared/text/escape-controls";
 import { requireUnsealed } from "./health";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
-import { restoreSnapshot, type RestoreEvent, type RestoreOutcome } from "./restore";
+import { restoreSnapshot, type RestoreEvent } from "./restore";
 import { checkSnapshotFile, restoreFile } from "./restore-file";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { ask } from "../../../shared/terminal/questions";
@@ -13,6 +10,8 @@ import { formatSize, type Reporter } from "../../../shared/terminal/report";
 import { runSnapshotAction, withStore } from "../run";
 import { readVaultTarget, readVaultToken, toSnapshotLocation } from "../settings";
 import type { BucketFlags, RestoreFlags } from "../settings";
+
+const RESTORED = { result: "restored", replaced: true, sealed: false } as const;
 
 export async function restore(snapshotName: string, flags: RestoreFlags & BucketFlags): Promise<void> {
     await runSnapshotAction(flags, async (report) => {
@@ -30,7 +29,7 @@ export async function restore(snapshotName: string, flags: RestoreFlags & Bucket
                     "Check bucket, prefix, cluster and address, and run this again with the name of the snapshot's cluster.",
                 );
             }
-            const { address, outcome, durationMs } = await trackRestore(report, (onEvent) =>
+            const { address, durationMs } = await trackRestore(report, (onEvent) =>
                 restoreSnapshot({
                     vault,
                     token,
@@ -40,10 +39,9 @@ export async function restore(snapshotName: string, flags: RestoreFlags & Bucket
                     report: onEvent,
                 }),
             );
-            const canary = outcome === "read" ? "read" : "not-read";
             return {
-                json: { restored: key, address, canary, ...describeState(outcome), durationMs, manifest },
-                text: formatSummary(key, address, outcome, savedAt),
+                json: { ...RESTORED, restored: key, address, durationMs, manifest },
+                text: formatSummary(key, address, savedAt),
             };
         });
     });
@@ -69,27 +67,26 @@ export async function restoreFromFile(path: string, flags: RestoreFlags): Promis
                 "Check the address, and run this again with that cluster's name.",
             );
         }
-        const { address, outcome, durationMs } = await trackRestore(report, (onEvent) =>
+        const { address, durationMs } = await trackRestore(report, (onEvent) =>
             restoreFile({ vault, token, file, forceShamir: flags.forceShamir, report: onEvent }),
         );
-        const state = describeState(outcome);
         return {
-            json: { restored: path, address, ...state, durationMs, size, sha256, index },
-            text: formatSummary(path, address, outcome, "the snapshot"),
+            json: { ...RESTORED, restored: path, address, durationMs, size, sha256, index },
+            text: formatSummary(path, address, "the snapshot"),
         };
     });
 }
 
 /** Runs a restore, prints its progress, and adds the duration to its result. */
-async function trackRestore<Result extends object>(
+async function trackRestore(
     report: Reporter,
-    work: (onEvent: (event: RestoreEvent) => void) => Promise<Result>,
-): Promise<Result & { readonly durationMs: number }> {
+    work: (onEvent: (event: RestoreEvent) => void) => Promise<string>,
+): Promise<{ readonly address: string; readonly durationMs: number }> {
     const started = performance.now();
-    const result = await work((event) => {
+    const address = await work((event) => {
         printRestoreEvent(report, event);
     });
-    return { ...result, durationMs: Math.round(performance.now() - started) };
+    return { address, durationMs: Math.round(performance.now() - started) };
 }
 
 /** Returns whether the user confirms the cluster's name, with --confirm or at a prompt. */
@@ -104,26 +101,10 @@ export async function confirmName(
     return (await ask("Type the cluster's name to restore: ", false, remedy)).trim() === cluster;
 }
 
-const OUTCOME_MESSAGES: Readonly<Record<RestoreOutcome, string>> = {
-    read: "The snapshot's canary (a test value) was read back.",
-    "not-read":
-        "The server has the snapshot's cluster ID. The canary was not checked: the token is not in the snapshot, or lacks permission.",
-    replaced: "The server has replaced its data.",
-    accepted:
-        "The server accepted the snapshot and is active. The data was not checked, as the token may have expired, or has no cubbyhole for a test value. Read something that has changed since the snapshot.",
-    sealed: "The server is sealed now: restart it, and unseal it with the snapshot's unseal keys.",
-};
-
-function describeState(outcome: RestoreOutcome): { readonly replaced: boolean; readonly sealed: boolean } {
-    return { replaced: outcome !== "accepted" && outcome !== "sealed", sealed: outcome === "sealed" };
-}
-
-function formatSummary(name: string, address: string, outcome: RestoreOutcome, savedAt: string): string {
-    const [verb, data] =
-        outcome === "accepted" ? ["Sent", "Once it is applied, all data"] : ["Restored", "All data"];
+function formatSummary(name: string, address: string, savedAt: string): string {
     return (
-        `${verb} ${name} to ${address}. ${OUTCOME_MESSAGES[outcome]}\n` +
-        `${data} is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +
+        `Restored ${name} to ${address}.\n` +
+        `All data is from ${savedAt}, including tokens, secret IDs, policies and recovery keys. Anything revoked or rotated ` +
         "since then is valid again: revoke and rotate it again.\n" +
         "If a stack manages this server, run `pulumi up --refresh`, and then `portcullis status --live`, which finds the groups and roles that have come back.\n"
     );
@@ -156,7 +137,7 @@ export function printRestoreEvent(report: Reporter, event: RestoreEvent): void {
             );
             return;
         case "taken":
-            report.log(event, "The server accepted the snapshot, and is restarting with it.");
+            report.log(event, "The server accepted the snapshot. Waiting for it to be applied.");
             return;
     }
 }

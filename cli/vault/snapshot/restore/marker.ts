@@ -1,55 +1,50 @@
-/** Restores a snapshot that has no canary, and sees by a marker in the token's cubbyhole when it has been applied. */
+/**
+ * Keeps the marker of a restore: a response-wrapping token that is created just before the upload, so that no snapshot
+ * has it. Looking it up needs no other token, and it does not end with the token that created it.
+ */
 import { z } from "zod";
 import { anySchema, type VaultServer } from "../../../../provider/vault/client/client";
-import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
-import { generateNonce } from "../../../../provider/vault/snapshot/canary";
-import { uploadAndConfirm, type Sign } from "./outcome";
-import type { UploadOptions } from "./upload";
+import { VaultRefusal } from "../../../../provider/vault/client/errors";
 
-/**
- * - `replaced`: a marker that was written just before the restore is gone.
- * - `accepted`: the server accepted the snapshot and is active, but the token could not write a marker, or has expired.
- * - `sealed`: the snapshot was forced, and the server waits for its unseal keys.
- */
-export type MarkerOutcome = "replaced" | "accepted" | "sealed";
+export const WRAP_PATH = "sys/wrapping/wrap";
+/** Far longer than the slowest upload. */
+const TTL_SECONDS = 24 * 3_600;
+const wrapSchema = z.object({ wrap_info: z.object({ token: z.string().min(1), ttl: z.number() }).nullish() });
 
-/** The path of the marker, a random value that the restore erases. Vault's default policy allows cubbyhole writes. */
-const MARKER_PATH = "cubbyhole/portcullis-restore";
-const markerSchema = z.object({ data: z.object({ nonce: z.string() }).optional() });
-
-export async function uploadWithMarker(node: ActiveNode, options: UploadOptions): Promise<MarkerOutcome> {
-    const { token } = options;
-    const nonce = await writeMarker(node.server, token);
-    const readSign = async (): Promise<Sign<MarkerOutcome> | undefined> => {
-        if (nonce === undefined) return { outcome: "accepted", evidence: "none" };
-        // After the restore, Vault responds with 403 if the snapshot does not contain the token.
-        const { status, data } = await node.server.call("GET", MARKER_PATH, markerSchema, {
-            token,
-            acceptStatuses: [403, 404],
-        });
-        if (data.data?.nonce === nonce) return undefined;
-        return { outcome: "replaced", evidence: status === 403 ? "refusal" : "data" };
-    };
-    return uploadAndConfirm(node, options, readSign).catch(async (error: unknown) => {
-        const markerDeletion = node.server.call("DELETE", MARKER_PATH, anySchema, {
-            token,
-            retryWindowMs: 0,
-        });
-        await markerDeletion.catch(() => undefined);
-        throw error;
-    });
+export interface Marker {
+    readonly token: string;
+    /** In milliseconds since 1970. From then on, its absence shows nothing. */
+    readonly expiresAt: number;
 }
 
-/**
- * Vault responds to an upload before applying it. The marker's disappearance proves that it was applied.
- * @returns the marker's nonce, or undefined if the token has no cubbyhole
- */
-async function writeMarker(server: VaultServer, token: string): Promise<string | undefined> {
-    const nonce = generateNonce();
-    const { status } = await server.call("POST", MARKER_PATH, anySchema, {
-        token,
-        body: { nonce },
-        acceptStatuses: [400, 403],
-    });
-    return status < 400 ? nonce : undefined;
+/** Returns undefined if the token may not create a marker, or the server does not show it. */
+export async function createMarker(server: VaultServer, token: string): Promise<Marker | undefined> {
+    const askedAt = Date.now();
+    try {
+        const options = { token, body: { marker: "portcullis snapshot restore" }, wrapSeconds: TTL_SECONDS };
+        const { wrap_info: info } = (await server.call("POST", WRAP_PATH, wrapSchema, options)).data;
+        // The server counts whole seconds.
+        const marker = info ? { token: info.token, expiresAt: askedAt + (info.ttl - 1) * 1_000 } : undefined;
+        return marker && (await hasMarker(server, marker)) ? marker : undefined;
+    } catch (error) {
+        if (error instanceof VaultRefusal && error.status < 500 && error.status !== 429) return undefined;
+        throw error;
+    }
+}
+
+/** @throws VaultRefusal or VaultUnreachable unless the server says whether it has the marker */
+export async function hasMarker(server: VaultServer, { token }: Marker): Promise<boolean> {
+    try {
+        await server.call("POST", "sys/wrapping/lookup", anySchema, { body: { token } });
+        return true;
+    } catch (error) {
+        const messages = error instanceof VaultRefusal && error.status === 400 ? error.serverMessages : [];
+        if (messages.some((text) => text.includes("wrapping token is not valid"))) return false;
+        throw error;
+    }
+}
+
+/** Never rejects: a marker that stays expires by itself. */
+export async function deleteMarker(server: VaultServer, { token }: Marker): Promise<void> {
+    await server.call("POST", "sys/wrapping/unwrap", anySchema, { token, body: {} }).catch(() => undefined);
 }

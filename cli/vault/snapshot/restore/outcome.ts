@@ -1,66 +1,105 @@
-/** Waits for evidence that a server has applied a snapshot. It answers the upload before it tries that. */
-import { z } from "zod";
+/** Decides whether a server has applied a snapshot, for every command that restores one (docs/adr/0094). */
+import { setTimeout as sleep } from "node:timers/promises";
 import { PortcullisError } from "../../../../provider/shared/errors";
+import { createVaultClient } from "../../../../provider/vault/client/client";
+import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import { readLeaderStatus } from "../../../../provider/vault/snapshot/find-active";
-import { APPLY_DELAY_MS, uploadArchive, waitUntilRestored, type UploadOptions } from "./upload";
+import { getSlowTransferMs } from "../../../../provider/vault/snapshot/limits";
+import { createMarker, deleteMarker, hasMarker, WRAP_PATH, type Marker } from "./marker";
+import { CHECK_FIRST, RestoreUnknown } from "./unknown";
+import { uploadArchive, type UploadOptions } from "./upload";
 
-/** What the server has shown, and why that counts: by its data, by refusing the token, or only by being active. */
-export interface Sign<Outcome> {
-    readonly outcome: Outcome;
-    readonly evidence: "data" | "refusal" | "none";
-}
+/** A server answers the upload, and at once holds back all requests until it has applied it. This is ample for that. */
+export const APPLY_DELAY_MS = 15_000;
+/** Time limit for the server to apply a small snapshot. A large one must also reach the other nodes. */
+const APPLY_TIMEOUT_MS = 300_000;
+const POLL_INTERVAL_MS = 200;
 
-const tokenSchema = z.object({ data: z.object({ ttl: z.number() }) });
-/** How long a token is taken to last if it may not look itself up. */
-const UNKNOWN_TTL_SECONDS = 60;
+/** `kept`: the server still has the marker, or none was created. */
+type Sign = "replaced" | "kept" | "sealed" | "silent";
 
 /**
- * @param readSign returns undefined while the server has its previous data
- * @returns "accepted" if the token's refusal proves nothing, because it may have expired
- * @throws SnapshotRefused if another node has taken over, and nothing shows that it has the snapshot's data
+ * Uploads a snapshot, and resolves once the server has replaced its data with it.
+ * @throws RestoreUnknown; SnapshotRefused if the server keeps its data; the errors of `uploadArchive`
  */
-export async function uploadAndConfirm<Outcome extends string>(
-    node: ActiveNode,
-    options: UploadOptions,
-    readSign: () => Promise<Sign<Outcome> | undefined>,
-): Promise<Outcome | "accepted" | "sealed"> {
-    const expiresAt = await readExpiry(node, options.token);
-    const leader = await identifyLeader(node);
-    if ((await uploadArchive(node, options)) === "sealed") return "sealed";
-    // Once the server has begun to apply the snapshot, it answers only when it has finished, or has sealed itself.
-    const begunAt = Date.now() + APPLY_DELAY_MS;
-    const result = await waitUntilRestored<Outcome | "accepted" | false>(options.size, async () => {
-        const hasBegun = Date.now() >= begunAt;
-        await node.confirmActive();
-        const sign = await readSign();
-        if (sign?.evidence === "data" || (sign?.evidence === "refusal" && Date.now() < expiresAt))
-            return sign.outcome;
-        if (!hasBegun) return undefined;
-        if ((await identifyLeader(node)) !== leader) return false;
-        return sign?.evidence === "refusal" ? "accepted" : sign?.outcome;
-    });
-    if (result !== false) return result;
-    throw new SnapshotRefused(
-        "Another node became active during the restore, and nothing shows that the snapshot was applied.",
-        `The former active node (${leader}) may have sealed itself: restart it. Then read something that has changed since the snapshot, and restore again if it is still there.`,
-    );
-}
-
-/** Nodes may share their API address, but not this one. */
-async function identifyLeader(node: ActiveNode): Promise<string> {
-    return (await readLeaderStatus(await node.confirmActive())).leader_cluster_address;
-}
-
-async function readExpiry({ server }: ActiveNode, token: string): Promise<number> {
-    const askedAt = Date.now();
+export async function uploadAndConfirm(node: ActiveNode, options: UploadOptions): Promise<void> {
+    const marker = await createMarker(node.server, options.token);
+    const server = node.server.withRetryWindow(0);
     try {
-        const { data } = await server.call("GET", "auth/token/lookup-self", tokenSchema, { token });
-        // The server rounds to seconds, and gives 0 for a token that never expires.
-        return data.data.ttl === 0 ? Infinity : askedAt + (data.data.ttl - 1) * 1_000;
+        const upload = await uploadArchive(node, options).catch((error: unknown) => {
+            // The answer was lost, but the marker may still tell.
+            if (error instanceof RestoreUnknown && marker !== undefined) return error;
+            throw error;
+        });
+        const isForced = upload === "forced";
+        const readSign = async (): Promise<Sign> => {
+            if (isForced && (await isSealed(node))) return "sealed";
+            return marker === undefined || (await hasMarker(server, marker)) ? "kept" : "replaced";
+        };
+        const sign = marker === undefined && !isForced ? "kept" : await waitForSign(readSign, options);
+        if (sign === "replaced" && marker !== undefined && Date.now() < marker.expiresAt) return;
+        throw upload instanceof RestoreUnknown ? upload : explainSign(sign, marker);
     } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return askedAt + UNKNOWN_TTL_SECONDS * 1_000;
+        if (marker !== undefined) await deleteMarker(server, marker);
+        throw error;
     }
+}
+
+/** Asks the node itself, because a sealed cluster has no active node to connect to. */
+async function isSealed({ target }: ActiveNode): Promise<boolean> {
+    const server = createVaultClient(target, undefined, { retryWindowMs: 0 });
+    try {
+        return (await readSealStatus(server)).sealed;
+    } finally {
+        server.close();
+    }
+}
+
+/** Errors are retried, because the server restarts its services while it applies a snapshot. */
+async function waitForSign(readSign: () => Promise<Sign>, { size, signal }: UploadOptions): Promise<Sign> {
+    const sentAt = Date.now();
+    for (;;) {
+        const waitedMs = Date.now() - sentAt;
+        const sign = await readSign().catch((error: unknown) => {
+            if (error instanceof PortcullisError) return "silent" as const;
+            throw error;
+        });
+        const patienceMs = {
+            kept: APPLY_DELAY_MS,
+            silent: APPLY_TIMEOUT_MS + getSlowTransferMs(size),
+            replaced: 0,
+            sealed: 0,
+        };
+        if (waitedMs >= patienceMs[sign] || signal?.aborted === true) return sign;
+        await sleep(POLL_INTERVAL_MS);
+    }
+}
+
+function explainSign(sign: Sign, marker: Marker | undefined): Error {
+    if (sign === "sealed")
+        return new RestoreUnknown(
+            "The server accepted it and has sealed itself, as it does after a forced restore.",
+            "Restart the server, and unseal it with the snapshot's unseal keys. If it accepts those, it has the snapshot's data.",
+            true,
+        );
+    if (sign === "silent")
+        return new RestoreUnknown(
+            "The server accepted it, but has not answered since.",
+            `Check in the server's log whether it ran out of memory or disk space, whether it unseals, and with which key. ${CHECK_FIRST}`,
+        );
+    if (marker === undefined)
+        return new RestoreUnknown(
+            "The server accepted it, but the token could not create the marker that shows a restore.",
+            `${CHECK_FIRST} For a checked restore, use a token that may update ${WRAP_PATH}, as the default policy allows.`,
+        );
+    if (sign === "replaced")
+        return new RestoreUnknown(
+            "The server accepted it, but the marker that shows a restore has expired.",
+            CHECK_FIRST,
+        );
+    return new SnapshotRefused(
+        "The server accepted the snapshot, but has not applied it: it still has its previous data.",
+        "Read the active node's log, and check any proxy before it. If that node handed over during the upload, it has sealed itself: restart it. Then restore again.",
+    );
 }

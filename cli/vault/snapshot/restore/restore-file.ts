@@ -8,7 +8,7 @@ import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault
 import { checkArchive, type ArchiveInfo } from "../../../../provider/vault/snapshot/archive/archive";
 import { downloadAndVerify } from "../../../../provider/vault/snapshot/checked-download";
 import { requireSingleNode } from "./target-cluster";
-import { uploadWithMarker, type MarkerOutcome } from "./marker";
+import { uploadAndConfirm } from "./outcome";
 import { RAFT_SNAPSHOT_PATH } from "../../../../provider/vault/snapshot/raft-call";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import type { RestoreEvent } from "./restore";
@@ -70,10 +70,11 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
     }
 }
 
-/** @throws SnapshotRefused, VaultRefusal, VaultUnreachable; PortcullisError `InvalidConfiguration` for the file */
-export async function restoreFile(
-    options: RestoreFileOptions,
-): Promise<{ readonly address: string; readonly outcome: MarkerOutcome }> {
+/**
+ * @returns the active node's address, once it has the snapshot's data
+ * @throws RestoreUnknown, SnapshotRefused, VaultRefusal, VaultUnreachable; PortcullisError `InvalidConfiguration`
+ */
+export async function restoreFile(options: RestoreFileOptions): Promise<string> {
     const { vault, token, file, report } = options;
     const node = await connectToActiveNode(vault);
     try {
@@ -87,7 +88,8 @@ export async function restoreFile(
         if (!isSameCluster) await requireSingleNode(node.server, token, file.path);
         if (isKmsKey(file.sealKey) && serverInfo.sealKey !== undefined)
             requireSameKey(serverInfo.sealKey, file.sealKey);
-        return { address, outcome: await uploadFile(node, options) };
+        await uploadFile(node, options);
+        return address;
     } finally {
         node.close();
     }
@@ -109,7 +111,7 @@ async function inspectServer(node: ActiveNode, token: string): Promise<ArchiveIn
     }
 }
 
-async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promise<MarkerOutcome> {
+async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promise<void> {
     const { token, file, forceShamir, report } = options;
     const fileChangedError = (): Error =>
         invalidSettingError(
@@ -118,5 +120,5 @@ async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promis
             "Run again once nothing writes to the file.",
         );
     const read = () => verifyChunks(streamFile(file.path), file, fileChangedError);
-    return uploadWithMarker(node, { token, size: file.size, read, forceShamir, report });
+    return uploadAndConfirm(node, { token, size: file.size, read, forceShamir, report });
 }

@@ -4,27 +4,25 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import type { Connection } from "../../../../provider/vault/client/client";
 import { VaultRefusal, type VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { RAFT_SNAPSHOT_PATH, startRaftCall } from "../../../../provider/vault/snapshot/raft-call";
-import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { DEFAULT_READ_TIMEOUT_MS, READ_TIMEOUT } from "../../../../provider/vault/snapshot/limits";
 import { locatePage } from "../../../../provider/shared/manual";
+import { CHECK_FIRST, RestoreUnknown } from "./unknown";
 
 /** How long to wait for "100 Continue" before sending anyway. A proxy may drop that response. */
 const CONTINUE_TIMEOUT_MS = 2_000;
-const CHECK_FIRST =
-    "Check the server before you try again: read something that has changed since the snapshot was taken.";
 
 /**
  * Sends an archive, and resolves once the server has accepted it. If `chunks` ends early or throws, the request is
  * incomplete and the server changes nothing.
- * @param size size of the archive, in bytes
+ * @param size size of the archive, in bytes, if it is known
  * @param force whether to restore even if the server's seal cannot open the snapshot
- * @throws SnapshotRefused if everything was sent but no response came; PortcullisError if the upload met a limit or was
+ * @throws RestoreUnknown if everything was sent but no response came; PortcullisError if the upload met a limit or was
  * cut off; VaultRefusal, VaultUnreachable, and any error of `chunks`
  */
 export async function sendSnapshot(
     connection: Connection,
     token: string,
-    { chunks, size }: { readonly chunks: AsyncIterable<Uint8Array>; readonly size: number },
+    { chunks, size }: { readonly chunks: AsyncIterable<Uint8Array>; readonly size?: number },
     force = false,
 ): Promise<void> {
     const call = startRaftCall(connection, {
@@ -33,7 +31,7 @@ export async function sendSnapshot(
         token,
         headers: {
             "Content-Type": "application/gzip",
-            "Content-Length": size,
+            ...(size !== undefined && { "Content-Length": size }),
             // Lets the server refuse before the upload. A refusal in mid-upload could be lost as the connection closes.
             Expect: "100-continue",
         },
@@ -58,8 +56,9 @@ export async function sendSnapshot(
             if (!request.write(chunk)) await waitForEvent(request, "drain", responseState);
         }
         if (!responseState.isSettled) request.end();
+        const isFullySent = request.writableEnded || bytesSent === size;
         const response = await pendingResponse.catch((error: unknown) => {
-            throw noResponseError(call.toUnreachableError(error), bytesSent === size);
+            throw noResponseError(call.toUnreachableError(error), isFullySent);
         });
         const { statusCode = 0 } = response;
         if (statusCode < 200 || statusCode > 299) throw explainRefusal(await call.readRefusalError(response));
@@ -81,6 +80,9 @@ function describeTimeLimit(): string {
 
 function explainRefusal(error: Error): Error {
     if (!(error instanceof VaultRefusal)) return error;
+    // A proxy gives up on its own, and the server may go on.
+    if (error.status === 502 || error.status === 504)
+        return new RestoreUnknown(error.problem, `${CHECK_FIRST} ${describeTimeLimit()}`);
     const remedy = findLimitRemedy(error);
     return remedy === undefined
         ? error
@@ -89,7 +91,6 @@ function explainRefusal(error: Error): Error {
 
 function findLimitRemedy({ status, problem, remedy }: VaultRefusal): string | undefined {
     if (status === 408 || problem.includes("i/o timeout")) return describeTimeLimit();
-    if (status === 502 || status === 504) return `${CHECK_FIRST} ${describeTimeLimit()}`;
     if (status === 413 || problem.includes("request body too large"))
         return "Raise `max_request_size` in the server's listener above the snapshot's size, and the limit of any proxy before it.";
     if (/no space left|quota exceeded/.test(problem))
@@ -109,10 +110,9 @@ function noResponseError(cause: VaultUnreachable, isFullySent: boolean): Error {
             cause,
         });
     }
-    return new SnapshotRefused(
-        `The whole snapshot was sent, but no answer came: it may have been restored. ${cause.problem}`,
+    return new RestoreUnknown(
+        `All of it was sent, but no answer came. ${cause.problem}`,
         `${CHECK_FIRST} ${describeTimeLimit()}`,
-        cause,
     );
 }
 

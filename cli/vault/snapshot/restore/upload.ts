@@ -1,14 +1,10 @@
 /** Uploads a snapshot archive to Vault's active node, and handles a seal that differs from the snapshot's. */
-import { setTimeout as sleep } from "node:timers/promises";
-import { PortcullisError } from "../../../../provider/shared/errors";
-import { createVaultClient } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { requireOnlyActiveNode } from "../../../../provider/vault/snapshot/http-balancer";
-import { getSlowTransferMs } from "../../../../provider/vault/snapshot/limits";
 import { sendSnapshot } from "./send";
 import { StateReader } from "./state-reader";
 
@@ -27,28 +23,23 @@ export interface UploadOptions {
     /** Whether to force the restore if snapshot and server are both Shamir-sealed, but with different unseal keys. */
     readonly forceShamir?: boolean | undefined;
     readonly report: (event: UploadEvent) => void;
+    /** Changes the archive on its way. Its sealed digests then no longer match, so it is sent by force. */
+    readonly rewrite?: (archive: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
+    /** Ends the wait for the server to apply the archive. */
+    readonly signal?: AbortSignal;
 }
-
-/** How long a server may take to start applying a snapshot that it has accepted. */
-export const APPLY_DELAY_MS = 5_000;
-/** Time limit for the server to apply a small snapshot. A large one must also reach the other nodes. */
-const APPLY_TIMEOUT_MS = 300_000;
-const POLL_INTERVAL_MS = 200;
 
 /**
  * Uploads the archive. If the server's seal key differs and `forceShamir` allows it, uploads it again by force.
- * @returns "taken" once the server has accepted the archive; "sealed" once it has applied a forced archive and waits
- * for the snapshot's unseal keys
- * @throws SnapshotRefused, VaultRefusal, VaultUnreachable, and any error of `read`
+ * @returns "forced" after that second upload, which makes the server seal itself
+ * @throws RestoreUnknown, SnapshotRefused, VaultRefusal, VaultUnreachable, and any error of `read`
  */
-export async function uploadArchive(node: ActiveNode, options: UploadOptions): Promise<"taken" | "sealed"> {
+export async function uploadArchive(node: ActiveNode, options: UploadOptions): Promise<"taken" | "forced"> {
     try {
-        await sendWithProgress(node, options, false);
+        await sendWithProgress(node, options, options.rewrite !== undefined);
         return "taken";
     } catch (error) {
-        const isSealMismatch =
-            error instanceof VaultRefusal && /seal key/.test(error.serverMessages.join(" "));
-        if (!isSealMismatch) throw error;
+        if (!isSealMismatch(error)) throw error;
         // Read the whole archive again, to learn which type of seal the snapshot has.
         const snapshotStateReader = new StateReader();
         await checkArchive(options.read(), snapshotStateReader.add);
@@ -61,20 +52,16 @@ export async function uploadArchive(node: ActiveNode, options: UploadOptions): P
     }
     options.report({ event: "forcing" });
     await sendWithProgress(node, options, true);
-    // A forced restore seals the cluster, so poll this node directly instead of looking for an active one.
-    const server = createVaultClient(node.target, undefined, { retryWindowMs: 0 });
-    try {
-        return await waitUntilRestored(options.size, async () =>
-            (await readSealStatus(server)).sealed ? "sealed" : undefined,
-        );
-    } finally {
-        server.close();
-    }
+    return "forced";
+}
+
+export function isSealMismatch(error: unknown): boolean {
+    return error instanceof VaultRefusal && /seal key/.test(error.serverMessages.join(" "));
 }
 
 async function sendWithProgress(
     node: ActiveNode,
-    { token, size, read, report }: UploadOptions,
+    { token, size, read, report, rewrite }: UploadOptions,
     force: boolean,
 ): Promise<void> {
     const chunks = (async function* () {
@@ -84,7 +71,8 @@ async function sendWithProgress(
             yield chunk;
         }
     })();
-    await sendSnapshot(await requireOnlyActiveNode(node), token, { chunks, size }, force);
+    const body = rewrite === undefined ? { chunks, size } : { chunks: rewrite(chunks) };
+    await sendSnapshot(await requireOnlyActiveNode(node), token, body, force);
     report({ event: "taken" });
 }
 
@@ -93,12 +81,7 @@ export function findSealMismatchError(
     seals: { readonly snapshot: string | undefined; readonly server: string },
     forceShamir: boolean,
 ): SnapshotRefused | undefined {
-    if (seals.snapshot !== "shamir") {
-        return new SnapshotRefused(
-            "The server cannot decrypt this snapshot: its seal key is not the snapshot's. Nothing was changed.",
-            "Start a server with the snapshot's seal key. Do not force the restore: the server would accept data that it cannot decrypt, and stay sealed permanently.",
-        );
-    }
+    if (seals.snapshot !== "shamir") return otherSealKeyError();
     if (seals.server !== "shamir") {
         return new SnapshotRefused(
             `The server cannot decrypt this snapshot: the snapshot is sealed with Shamir unseal keys, and the server with "${seals.server}". Nothing was changed.`,
@@ -112,22 +95,9 @@ export function findSealMismatchError(
     );
 }
 
-/**
- * Calls `poll` until it returns a result. Errors are retried, because the server restarts its services meanwhile.
- * @throws SnapshotRefused after five minutes, plus the time of `size` bytes on a slow link
- */
-export async function waitUntilRestored<T>(size: number, poll: () => Promise<T | undefined>): Promise<T> {
-    const deadline = Date.now() + APPLY_TIMEOUT_MS + getSlowTransferMs(size);
-    while (Date.now() < deadline) {
-        const result = await poll().catch((error: unknown) => {
-            if (error instanceof PortcullisError) return undefined;
-            throw error;
-        });
-        if (result !== undefined) return result;
-        await sleep(POLL_INTERVAL_MS);
-    }
-    throw new SnapshotRefused(
-        "The server accepted the snapshot, but is not serving the restored data.",
-        "Check in the server's log whether it ran out of memory or disk space, whether it unseals, and with which key. Its previous data may have been replaced.",
+export function otherSealKeyError(): SnapshotRefused {
+    return new SnapshotRefused(
+        "The server cannot decrypt this snapshot: its seal key is not the snapshot's. Nothing was changed.",
+        "Start a server with the snapshot's seal key. Do not force the restore: the server would accept data that it cannot decrypt, and stay sealed permanently.",
     );
 }

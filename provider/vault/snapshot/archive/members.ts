@@ -29,6 +29,8 @@ export interface SnapshotMeta {
     readonly stateSize: number;
     /** The id of the server's seal key, if the archive names one. */
     readonly sealKey?: string | undefined;
+    /** The archive's digests, encrypted by the server's seal, in base64. */
+    readonly sealedSums: string;
 }
 
 export function invalidArchiveError(problem: string, cause?: unknown): SnapshotRefused {
@@ -71,10 +73,10 @@ export function validateMembers(members: ReadonlyMap<MemberName, Member>): Snaps
         throw invalidArchiveError(
             `The archive's state.bin has ${state.size} bytes, but its meta.json says ${meta.stateSize}.`,
         );
-    return { ...meta, sealKey: findSealKeyId(sealed.content) };
+    return { ...meta, sealKey: findSealKeyId(sealed.content), sealedSums: sealed.content.toString("base64") };
 }
 
-function parseMeta(content: Buffer): SnapshotMeta {
+function parseMeta(content: Buffer): Omit<SnapshotMeta, "sealedSums"> {
     const parsed = metaSchema.safeParse(tryParseJson(content.toString("utf8")));
     if (!parsed.success) throw invalidArchiveError("The archive's meta.json is not from a Raft snapshot.");
     const { Version, Index, Term, Size } = parsed.data;

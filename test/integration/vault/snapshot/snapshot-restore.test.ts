@@ -27,7 +27,7 @@ const savedSchema = z.object({ saved: z.string(), manifest: manifestSchema });
 const restoredSchema = z.object({
     restored: z.string(),
     address: z.string(),
-    canary: z.string(),
+    result: z.string(),
     manifest: manifestSchema,
 });
 const entrySchema = z.object({ data: z.record(z.string(), z.string()) });
@@ -115,8 +115,8 @@ describe("a snapshot that is restored", function () {
         assert.equal(run.code, 0, run.err);
         const result = restoredSchema.parse(JSON.parse(run.out));
         assert.deepEqual(
-            [result.restored, result.address, result.canary, result.manifest],
-            [saved.saved, fresh.gate.url, "not-read", saved.manifest],
+            [result.restored, result.address, result.result, result.manifest],
+            [saved.saved, fresh.gate.url, "restored", saved.manifest],
         );
         const moving: readonly unknown[] = ["reading", "restoring"];
         const events = run.events.map(({ event }) => event).filter((event) => !moving.includes(event));
@@ -131,7 +131,7 @@ describe("a snapshot that is restored", function () {
         for (const token of [fresh.token, at.rootToken])
             assert.equal(`${run.out}${run.err}`.includes(token), false);
 
-        // Again, by a token that it holds: what was written since is as it was then, and the canary is read.
+        // Again, by a token that it holds: what was written since is as it was then.
         await callVaultApi(url, "PUT", "kv/database", { token: at.rootToken, body: { password: "since" } });
         const tokenFile = join(at.directory, "token");
         writeFileSync(tokenFile, `${at.rootToken}\n`, { mode: 0o600 });
@@ -143,7 +143,7 @@ describe("a snapshot that is restored", function () {
             tokenFile,
         ]);
         assert.equal(again.code, 0, again.err);
-        assert.equal(restoredSchema.parse(JSON.parse(again.out)).canary, "read");
+        assert.equal(restoredSchema.parse(JSON.parse(again.out)).result, "restored");
         assert.deepEqual(await entry(url, "kv/database", at.rootToken), { password: "then" });
 
         // And on a terminal, where the name is asked for, and what is true afterwards is told.
@@ -153,7 +153,7 @@ describe("a snapshot that is restored", function () {
             answers: [["name to restore: ", "main"]],
         });
         assert.equal(asked.status, 0, asked.stdout);
-        assert.match(asked.stdout, /canary .* was read back/);
+        assert.match(asked.stdout, /Restored \S+ to /);
         assert.match(
             asked.stdout,
             /All data is from \S+, including tokens, secret IDs, policies and recovery keys/,
@@ -264,14 +264,10 @@ describe("a snapshot that is restored", function () {
                 same,
                 "same",
             );
-            const may = {
-                nodes: 'path "sys/storage/raft/configuration" { capabilities = ["read"] }',
-                canary: `path "${canaryPath(CANARY_MOUNT)}" { capabilities = ["read"] }`,
-            };
+            const mayCountNodes = 'path "sys/storage/raft/configuration" { capabilities = ["read"] }';
             for (const [rights, why] of [
                 [[], /the token cannot read how many nodes this one has/],
-                [[may.nodes], /The token cannot read portcullis-canary\/snapshot/],
-                [[may.nodes, may.canary], /refused POST sys\/storage\/raft\/snapshot: HTTP 403/],
+                [[mayCountNodes], /refused POST sys\/storage\/raft\/snapshot: HTTP 403/],
             ] as const) {
                 await callVaultApi(same.server.url, "PUT", "sys/policies/acl/some", {
                     token: same.token,

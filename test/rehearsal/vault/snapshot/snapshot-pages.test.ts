@@ -127,7 +127,7 @@ describe("the commands of the pages on snapshots", function () {
 
         const noBucket = { PORTCULLIS_SNAPSHOT_BUCKET: "", PORTCULLIS_SNAPSHOT_CLUSTER: "" };
         const printed = await answering(restore, "name to restore: ", "production", noBucket);
-        assert.match(printed, /the cluster production at .*The server has replaced its data/s);
+        assert.match(printed, /the cluster production at .*Restored vault.snap/s);
         assert.doesNotMatch(await succeeds("bao secrets list"), /later\//);
     });
 
@@ -177,7 +177,8 @@ describe("the commands of the pages on snapshots", function () {
         await fails(`${force} --confirm production`, /Start a server without a seal block/);
         const unforced = force.replace(" --force-shamir", "");
         await fails(`${unforced} --confirm shamir`, /run this again with --force-shamir/, target.environment);
-        assert.match(await succeeds(`${force} --confirm shamir`, target.environment), /"sealed":true/);
+        const forced = await succeeds(`${force} --confirm shamir || echo "exit $?"`, target.environment);
+        assert.match(forced, /"result":"unknown".*"sealed":true.*exit 21/s);
 
         await target.server.end();
         const { url } = await start("target");

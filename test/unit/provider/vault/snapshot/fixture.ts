@@ -5,6 +5,7 @@ import type { Manifest } from "../../../../../provider/vault/snapshot/manifest";
 import { formatSnapshotId, snapshotKey } from "../../../../../provider/vault/snapshot/names";
 import type { SnapshotRef } from "../../../../../workloads/vault/snapshot-jobs/verify";
 import { inChunks, madeArchive } from "../../../../support/vault/snapshot/snapshot-archives";
+import { refuse, type Script } from "../scripted-server";
 
 export const LOCATION = { prefix: "", cluster: "vault" };
 export const SEAL_KEY = "arn:aws:kms:eu-west-3:123456789012:key/own";
@@ -27,6 +28,18 @@ export const ACTIVE_NODE = {
     "GET sys/health": STATUS,
     "GET sys/leader": LEADER,
 };
+
+export const WRAP = "POST sys/wrapping/wrap";
+export const LOOK_UP = "POST sys/wrapping/lookup";
+export const UNWRAP = "POST sys/wrapping/unwrap";
+
+/** Answers as a server that has a restore's marker until it is gone. */
+export function serveMarker(isGone: () => boolean): Script {
+    return {
+        [WRAP]: { wrap_info: { token: "s.marker", ttl: 86_400 } },
+        [LOOK_UP]: () => (isGone() ? refuse(400, "wrapping token is not valid or does not exist") : {}),
+    };
+}
 
 /** Answers as an HTTP balancer over three nodes does. */
 export function spreadRequests() {

@@ -1,9 +1,14 @@
 /** Tests that only a complete, fresh snapshot reaches the bucket. */
-import { resolve } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import threads from "node:worker_threads";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { anySchema, createVaultClient } from "../../../../../provider/vault/client/client";
+import { StoreFailed } from "../../../../../provider/shared/bucket/store-failed";
 import { saveSnapshot, type SaveOptions } from "../../../../../provider/vault/snapshot/save";
+import { connectToActiveNode } from "../../../../../provider/vault/snapshot/active-node";
+import { saveSnapshotToFile } from "../../../../../provider/vault/snapshot/save-to-file";
+import { useTemporaryFolders } from "../../../cleanup";
 import { answerInTurn, refuse, Reply, useScriptedServer, type Script } from "../scripted-server";
 import {
     ACTIVE_NODE,
@@ -18,7 +23,9 @@ import {
 
 const { Worker } = threads;
 const vault = useScriptedServer();
+const createFolder = useTemporaryFolders();
 const WRITE_CANARY = "POST portcullis-canary/snapshot";
+const readWritten = () => ({ data: vault.listBodies(WRITE_CANARY).at(-1) });
 let store: MemoryStore;
 const save = (changes: Partial<SaveOptions> = {}) =>
     saveSnapshot({
@@ -44,6 +51,7 @@ beforeEach(async () => {
         ...ACTIVE_NODE,
         "POST auth/approle/login": { auth: { client_token: "s.job" } },
         [DOWNLOAD]: await buildArchive(),
+        [READ_CANARY]: readWritten,
     });
 });
 
@@ -63,12 +71,75 @@ test("a save writes the canary first and the manifest last, and revokes its toke
     ]);
 });
 
+test.each([
+    ["another save has replaced", { data: { nonce: "theirs", written_at: "" } }],
+    ["cannot be read again", refuse(403)],
+])("the manifest does not name a canary that %s", async (_title, answer) => {
+    vault.answer({ [READ_CANARY]: () => (vault.listCalls().includes(DOWNLOAD) ? answer : readWritten()) });
+    expect((await save()).manifest.canary).toBeUndefined();
+    expect(vault.listWrites()).toEqual([WRITE_CANARY]);
+});
+
+test("a save that may have read the same index as another begins again, before it has a name", async () => {
+    jest.spyOn(Math, "random").mockReturnValue(0);
+    const theirs = { data: { nonce: "theirs", written_at: "" } };
+    vault.answer({ [READ_CANARY]: () => (vault.listWrites().length === 1 ? theirs : readWritten()) });
+    const { manifest } = await save();
+    expect(vault.listCalls(/POST portcullis|raft/)).toEqual([
+        WRITE_CANARY,
+        WRITE_CANARY,
+        DOWNLOAD,
+        WRITE_CANARY,
+    ]);
+    expect(manifest.canary?.nonce).toBe(vault.listBodies(WRITE_CANARY)[1]?.nonce);
+});
+
+test.each([
+    ["PreconditionFailed", 1, 2],
+    ["ConditionalRequestConflict", 1, 2],
+    ["PreconditionFailed", 10, 0],
+    ["AccessDenied", 1, 0],
+])("a save that meets %s %d times leaves %d objects", async (reason, times, objects) => {
+    jest.spyOn(Math, "random").mockReturnValue(0);
+    const upload = store.upload.bind(store);
+    const refuseName = () => Promise.reject(new StoreFailed("CompleteMultipartUpload", "name", reason));
+    jest.spyOn(store, "upload").mockImplementation((key) => ({
+        ...upload(key),
+        ...(store.aborted.length < times && { complete: refuseName }),
+    }));
+    const isSaved = await save().then(Boolean, () => false);
+    expect([isSaved, store.objects.size]).toEqual([objects > 0, objects]);
+});
+
+test("overlapping saves to one file all succeed, and leave a whole snapshot", async () => {
+    const folder = createFolder();
+    const saveToFile = async () => {
+        const node = await connectToActiveNode(vault.target);
+        await saveSnapshotToFile(node, "s.job", join(folder, "vault.snap")).finally(() => {
+            node.close();
+        });
+    };
+    await Promise.all([saveToFile(), saveToFile(), saveToFile()]);
+    expect(readdirSync(folder)).toEqual(["vault.snap"]);
+    expect(readFileSync(join(folder, "vault.snap"))).toEqual(vault.script[DOWNLOAD]);
+});
+
 test.each<[string, Script, RegExp]>([
     ["is damaged", { [DOWNLOAD]: Buffer.from("damaged") }, /gzip/],
     ["is older than its canary", { "GET sys/leader": { ...LEADER, raft_applied_index: 43 } }, /an old copy/],
     [
         "is older than the last one",
-        { [READ_CANARY]: { data: { nonce: "", written_at: "", last_good_index: 43, last_good_at: "" } } },
+        {
+            [READ_CANARY]: () => ({
+                data: {
+                    nonce: "",
+                    written_at: "",
+                    last_good_index: 43,
+                    last_good_at: "",
+                    ...readWritten().data,
+                },
+            }),
+        },
         /went backwards/,
     ],
 ])("the upload is aborted if the snapshot %s", async (_title, script, reason) => {

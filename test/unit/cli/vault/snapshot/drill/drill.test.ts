@@ -1,8 +1,10 @@
 /** Tests that a drill starts only for a harmless snapshot, passes only if the data matches, and leaves no data. */
 import { readdirSync, writeFileSync, appendFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { drillSnapshot } from "../../../../../../cli/vault/snapshot/drill/drill";
+import { DrillFailed } from "../../../../../../cli/vault/snapshot/drill/failed";
 import type { NodeOptions } from "../../../../../../cli/vault/snapshot/drill/node";
 import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useTemporaryFolders } from "../../../../cleanup";
@@ -16,6 +18,7 @@ import {
     OTHER_KEY,
     READ_CANARY,
     RESTORE,
+    serveMarker,
 } from "../../../../provider/vault/snapshot/fixture";
 
 const vault = useScriptedServer();
@@ -25,11 +28,16 @@ let workDir: string;
 let archive: Buffer;
 let warnings: string[];
 
-/** The temporary root token is not in the snapshot, so only the drill's role can read the canary. */
+const FORCE = `${RESTORE}-force`;
 const serveCanary = (nonce?: string): Script => ({
-    [READ_CANARY]: ({ token }) =>
-        token === "s.root" ? refuse(403) : { data: nonce && { nonce, written_at: "" } },
+    [READ_CANARY]: { data: nonce && { nonce, written_at: "" } },
 });
+
+/** Expects an error with this reason, and returns whether it is a verdict on the snapshot. */
+async function isVerdict(run: Promise<unknown>, reason: string | RegExp): Promise<boolean> {
+    await expect(run).rejects.toThrow(reason);
+    return (await run.catch((error: unknown) => error)) instanceof DrillFailed;
+}
 
 beforeEach(async () => {
     warnings = [];
@@ -38,7 +46,9 @@ beforeEach(async () => {
     vault.answer({
         ...ACTIVE_NODE,
         ...serveCanary("saved"),
+        ...serveMarker(() => vault.listCalls().includes(FORCE)),
         [DOWNLOAD]: archive,
+        [RESTORE]: refuse(500, "failed checking integrity of snapshot"),
         "POST sys/init": { root_token: "s.root" },
         "POST auth/approle/login": { auth: { client_token: "s.drill" } },
         "GET sys/mounts": { data: { "kv/": { type: "kv" } } },
@@ -90,43 +100,78 @@ test.each<[string, Partial<Manifest>]>([
     ["does not record its mounts", { inventory: undefined, sealKey: undefined }],
     ["does not match its manifest", { sha256: "0".repeat(64) }],
 ])("no server is started: %s", async (reason, changes) => {
-    await expect(drill(changes)).rejects.toThrow(reason);
+    expect(await isVerdict(drill(changes), reason)).toBe("sha256" in changes);
     expect(vault.listCalls()).toEqual([]);
 });
 
 test("no server is started for a snapshot with a Shamir seal", async () => {
     archive = await buildArchive({ "core/seal-config": '{"type":"shamir"}' });
-    await expect(drill()).rejects.toThrow("has a Shamir seal");
+    expect(await isVerdict(drill(), "has a Shamir seal")).toBe(false);
     expect(vault.listCalls()).toEqual([]);
 });
 
 test("a snapshot that matches its manifest passes", async () => {
     expect(await drill()).toMatchObject({ inventory });
-    expect(vault.listWrites()).toEqual(["POST sys/init", RESTORE]);
+    expect(vault.listCalls(/^POST sys\/(init|storage)/)).toEqual(["POST sys/init", RESTORE, FORCE]);
     expect(readdirSync(workDir)).toEqual([]);
+});
+
+test("the server never gets the snapshot's audit devices", async () => {
+    archive = await buildArchive({ "core/audit": "collector", "core/mounts": "kv" });
+    await drill();
+    const uploads = vault.calls.filter(({ line }) => line.startsWith(RESTORE));
+    const sent = uploads.map(({ bytes }) => gunzipSync(bytes).toString("latin1")).join();
+    expect([sent.includes("core/mounts"), sent.includes("core/audit")]).toEqual([true, false]);
+});
+
+test("the drill fails if the server accepts the snapshot, and keeps its data", async () => {
+    vault.answer(
+        serveMarker(() => {
+            const later = Date.now() + 60_000;
+            if (vault.listCalls().includes(FORCE)) jest.spyOn(Date, "now").mockReturnValue(later);
+            return false;
+        }),
+    );
+    expect(await isVerdict(drill(), "has not applied it")).toBe(true);
 });
 
 test("a snapshot without a canary is compared by its inventory", async () => {
     vault.answer(serveCanary());
     expect(await drill({ canary: undefined })).toMatchObject({ inventory });
-    expect(vault.listCalls(/cubbyhole/)).toHaveLength(2);
 });
 
 test("a snapshot is not sent to a server with another seal key", async () => {
     vault.answer({ [DOWNLOAD]: await buildArchive({}, { sealKey: OTHER_KEY }) });
-    await expect(drill()).rejects.toThrow("is not the snapshot's");
+    expect(await isVerdict(drill(), "is not the snapshot's")).toBe(false);
     expect(vault.listWrites()).toEqual(["POST sys/init"]);
+});
+
+test.each([
+    ["is not the snapshot's", refuse(400, "possibly the snapshot is using a different autoseal key")],
+    ["TMPDIR", refuse(500, "no space left on device")],
+])("nothing is forced on a server that has not opened the sealed digests: %s", async (reason, answer) => {
+    vault.answer({ [RESTORE]: answer });
+    expect(await isVerdict(drill(), reason)).toBe(false);
+    expect(vault.listWrites()).toEqual(["POST sys/init", RESTORE]);
+});
+
+test.each<[string, Script]>([
+    ["TMPDIR", { [FORCE]: refuse(500, "no space left on device") }],
+    ["cannot sign in", { "POST auth/approle/login": refuse(400) }],
+    ["HTTP 403", { [READ_CANARY]: refuse(403) }],
+])("a broken set-up is no verdict on the snapshot: %s", async (reason, script) => {
+    vault.answer(script);
+    expect(await isVerdict(drill(), reason)).toBe(false);
 });
 
 test.each<[string, Script]>([
     ["its last entry is 41", { "GET sys/leader": { ...LEADER, raft_applied_index: 41 } }],
-    ["cannot sign in", { "POST auth/approle/login": refuse(400) }],
     ["its canary (a test value) is missing", serveCanary()],
     ["its canary (a test value) differs", serveCanary("other")],
     ["the mount kv/ is missing", { "GET sys/mounts": { data: {} } }],
 ])("the drill fails: %s", async (reason, script) => {
     vault.answer(script);
-    await expect(drill()).rejects.toThrow(reason);
+    expect(await isVerdict(drill(), reason)).toBe(true);
     expect(readdirSync(workDir)).toEqual([]);
 });
 
@@ -147,7 +192,7 @@ test.each([
             return new Reply(503, { sealed: true });
         },
     });
-    await expect(drill()).rejects.toThrow(reason);
+    expect(await isVerdict(drill(), reason)).toBe(false);
     expect([vault.listCalls(/storage/), readdirSync(workDir)]).toEqual([[], []]);
 });
 
@@ -166,35 +211,34 @@ test.each<[string, () => Partial<NodeOptions>]>([
     ["Cannot create a folder", () => ({ workDir: join(workDir, "missing") })],
 ])("no server is started: %s", async (reason, getOptions) => {
     vault.answer({ "GET plugins/other.tgz": await buildArchive() });
-    await expect(drill({}, getOptions())).rejects.toThrow(reason);
+    expect(await isVerdict(drill({}, getOptions()), reason)).toBe(false);
     expect([vault.listCalls(/sys\//), readdirSync(workDir)]).toEqual([[], []]);
 });
 
-test.each([
-    'raft snapshot restore failed postUnseal: error="failed to setup audit table"',
-    "failed to audit request: path=portcullis-canary/snapshot",
-])("ends with a remedy as soon as the server logs: %s", async (line) => {
+test("the drill fails as soon as the server logs a failed restore", async () => {
     const program = writeRelay();
-    appendFileSync(program, `console.error(${JSON.stringify(`[ERROR] core: ${line}`)});`);
-    await expect(drill({}, { program })).rejects.toThrow("file_path=stdout");
+    appendFileSync(program, 'console.error("[ERROR] core: raft snapshot restore failed postUnseal");');
+    expect(await isVerdict(drill({}, { program }), "cannot decrypt or load")).toBe(true);
 });
 
 test.each([
-    ["SIGKILL", /ran out of memory.*drill\.memory/s],
-    ["SIGTERM", /exited unexpectedly/],
-])("a server that drops the upload, and then ends with %s, fails with %s", async (signal, reason) => {
+    ["SIGKILL", "applying snapshot", /ran out of memory.*drill\.memory/s, false],
+    ["SIGTERM", "", /exited unexpectedly/, false],
+    ["SIGTERM", "applying snapshot", /cannot decrypt or load/, true],
+])("a server that ends with %s, having logged %j, fails with %s", async (signal, line, reason, isBad) => {
     const [program, trigger] = [writeRelay(), join(createFolder(), "end")];
     appendFileSync(
         program,
-        `setInterval(() => require("node:fs").existsSync(${JSON.stringify(trigger)}) && setTimeout(() => process.kill(process.pid, "${signal}"), 100), 20);`,
+        `console.error("${line}"); setInterval(() => require("node:fs").existsSync(${JSON.stringify(trigger)}) && setTimeout(() => process.kill(process.pid, "${signal}"), 100), 20);`,
     );
     vault.answer({
-        [RESTORE]: () => {
+        ...serveMarker(() => false),
+        [FORCE]: () => {
             writeFileSync(trigger, "");
             throw new Error("The connection is cut.");
         },
     });
-    await expect(drill({}, { program })).rejects.toThrow(reason);
+    expect(await isVerdict(drill({}, { program }), reason)).toBe(isBad);
     expect(readdirSync(workDir)).toEqual([]);
 });
 

@@ -6,10 +6,13 @@ import {
 } from "../../../../../../cli/vault/snapshot/drill/external-effects";
 import type { Inventory } from "../../../../../../provider/vault/snapshot/inventory";
 import { SnapshotRefused } from "../../../../../../provider/vault/snapshot/errors";
+import { MemoryStore } from "../../../../provider/vault/snapshot/fixture";
 
 const having = (mounts: Record<string, string>, namespaces: string[] = []): Inventory => {
     return { mounts, auth: { "token/": "token" }, policies: [], issuers: {}, namespaces };
 };
+const manifestOf = (inventory?: Inventory, serverVersion = "2.0.1") =>
+    new MemoryStore().addSnapshot(Buffer.of(), 1, { inventory, serverVersion }).manifest;
 
 test.each([
     ...[
@@ -30,7 +33,7 @@ test.each([
     const inventory = having({ "x/": type });
     expect(listExternalMounts([inventory, inventory])).toEqual([]);
     expect(() => {
-        assertNoExternalEffects([inventory, inventory], false);
+        assertNoExternalEffects(manifestOf(inventory), false);
     }).not.toThrow();
 });
 
@@ -53,10 +56,10 @@ test.each([
     const inventory = having({ "secret/": "kv", "x/": type });
     expect(listExternalMounts([inventory, inventory])).toEqual([`x/ (${type})`]);
     expect(() => {
-        assertNoExternalEffects([inventory, inventory], false);
+        assertNoExternalEffects(manifestOf(inventory), false);
     }).toThrow(SnapshotRefused);
     expect(() => {
-        assertNoExternalEffects([inventory, inventory], true);
+        assertNoExternalEffects(manifestOf(inventory), true);
     }).not.toThrow();
 });
 
@@ -75,9 +78,23 @@ test("namespaces count, for what is mounted in them is not known", () => {
 
 test("a manifest that says nothing is no reason to go on, but for who promises isolation", () => {
     expect(() => {
-        assertNoExternalEffects(undefined, false);
+        assertNoExternalEffects(manifestOf(), false);
     }).toThrow(/does not record its mounts/);
     expect(() => {
-        assertNoExternalEffects(undefined, true);
+        assertNoExternalEffects(manifestOf(), true);
     }).not.toThrow();
+});
+
+test("an auth method counts unless it is known to change nothing elsewhere", () => {
+    const auth = { "a/": "approle", "b/": "aws", "c/": "azure", "d/": "unheard-of" };
+    const inventory = { ...having({}), auth };
+    expect(listExternalMounts([inventory, inventory])).toEqual(["auth/c/ (azure)", "auth/d/ (unheard-of)"]);
+});
+
+test("Vault Enterprise needs isolation, whatever it has mounted", () => {
+    const manifest = manifestOf(having({}), "1.19.5+ent.hsm");
+    expect(() => {
+        assertNoExternalEffects(manifest, false);
+    }).toThrow("replication");
+    assertNoExternalEffects(manifest, true);
 });

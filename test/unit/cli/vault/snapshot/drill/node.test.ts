@@ -101,11 +101,11 @@ test("its certificate is one of 127.0.0.1, signed by its own key", () => {
     expect(createNodeCertificate(now).certificatePem).not.toBe(certificatePem);
 });
 
-test("of its log the errors are told, without secrets and audit entries; and that a restore failed", () => {
+test("of its log the errors are told, without secrets; and that a restore failed", () => {
     const log = createNodeLog(["hunter2"]);
     log.add("[INFO]  core: restoring leases\n");
     expect(log.excerpt()).toBe("[INFO]  core: restoring leases");
-    log.add('{"error":"of an audit device"}\n[ERROR] core: hunter2 is wrong\n[INFO]  core: on\n');
+    log.add("[ERROR] core: hunter2 is wrong\n[INFO]  core: on\n");
     expect(log.excerpt()).toBe("[ERROR] core: [secret] is wrong");
     expect(log.hasFailedRestore()).toBe(false);
     log.add("[ERROR] core: raft snapshot restore fai");

@@ -5,7 +5,7 @@ import { devNull } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { restore, restoreFromFile } from "../../../../../../cli/vault/snapshot/restore/command";
-import { APPLY_DELAY_MS, waitUntilRestored } from "../../../../../../cli/vault/snapshot/restore/upload";
+import { APPLY_DELAY_MS } from "../../../../../../cli/vault/snapshot/restore/outcome";
 import type { RestoreFlags } from "../../../../../../cli/vault/snapshot/settings";
 import type { Manifest } from "../../../../../../provider/vault/snapshot/manifest";
 import { useEnvironment, useTemporaryFolders } from "../../../../cleanup";
@@ -19,14 +19,16 @@ import {
     ACTIVE_NODE,
     buildArchive,
     DOWNLOAD,
-    LEADER,
     LOCATION,
+    LOOK_UP,
     MemoryStore,
     OTHER_KEY,
-    READ_CANARY,
     RESTORE,
+    serveMarker,
     spreadRequests,
     STATUS,
+    UNWRAP,
+    WRAP,
 } from "../../../../provider/vault/snapshot/fixture";
 import { runAction } from "../run-action";
 import { mockTerminal } from "../../../shared/fake-terminal";
@@ -35,12 +37,14 @@ const vault = useScriptedServer();
 const createFolder = useTemporaryFolders();
 const setVariable = useEnvironment();
 const MEMBERS = "GET sys/storage/raft/configuration";
-const MARKER = "cubbyhole/portcullis-restore";
 const listMembers = (...ids: string[]) => ({
     data: { config: { servers: ids.map((id) => ({ node_id: id })) } },
 });
 const listRestores = () => vault.listCalls(/^POST sys\/storage/);
-const CANARY = { data: { nonce: "saved", written_at: "" } };
+const unknown = (text: string) => ({
+    cause: 21,
+    message: expect.stringMatching(`"result":"unknown","replaced":null.*${text}`),
+});
 let archive: Buffer;
 let file: string;
 let flags: RestoreFlags;
@@ -66,7 +70,7 @@ beforeEach(async () => {
         "GET sys/health": () => (listRestores().length > 0 ? STATUS : { ...STATUS, cluster_id: "new" }),
         [MEMBERS]: listMembers("a"),
         [DOWNLOAD]: await buildArchive({ "core/cluster/local/info": "new" }),
-        [READ_CANARY]: answerInTurn(undefined, CANARY),
+        ...serveMarker(() => listRestores().length > 0),
     });
 });
 
@@ -91,7 +95,7 @@ describe.each([
     ["a bucket", restoreStored],
 ])("from %s", (_source, run) => {
     test("the archive is sent once, without force", async () => {
-        await run();
+        expect(await run()).toContain('"result":"restored","replaced":true');
         expect(listRestores()).toEqual([RESTORE]);
         expect(vault.calls.find(({ line }) => line === RESTORE)?.bytes).toEqual(archive);
     });
@@ -154,7 +158,6 @@ describe.each([
         ["is not initialised", { "GET sys/health": { ...STATUS, initialized: false } }],
         ["has 3 nodes", { [MEMBERS]: listMembers("a", "b", "c") }],
         ["cannot read how many nodes", { [MEMBERS]: refuse(403) }],
-        ["The token cannot read", { [DOWNLOAD]: refuse(403), [READ_CANARY]: refuse(403) }],
     ])("nothing is sent: %s", async (reason, script) => {
         vault.answer(script);
         await expect(run()).rejects.toThrow(reason);
@@ -188,8 +191,9 @@ describe.each([
             "GET sys/seal-status": { initialized: true, type: "shamir", sealed: true },
         });
         await expect(run({ forceShamir: true })).rejects.toThrow("HTTP 403");
-        expect(await run({ forceShamir: true })).toContain('"sealed":true');
-        expect(listRestores()).toEqual([RESTORE, RESTORE, `${RESTORE}-force`]);
+        vault.calls = [];
+        await expect(run({ forceShamir: true })).rejects.toMatchObject(unknown('"sealed":true'));
+        expect(listRestores()).toEqual([RESTORE, `${RESTORE}-force`]);
     });
 });
 
@@ -202,13 +206,13 @@ test("an object that differs from its manifest never arrives whole", async () =>
 
 test("a file that changes after its check never arrives whole", async () => {
     vault.answer({
-        [`POST ${MARKER}`]: () => {
+        [LOOK_UP]: () => {
             writeFileSync(file, Buffer.alloc(archive.length));
             return {};
         },
     });
     await expect(restoreLocal()).rejects.toThrow("changed after it was checked");
-    expect(vault.listWrites()).toEqual([`POST ${MARKER}`, `DELETE ${MARKER}`]);
+    expect(vault.listWrites()).toEqual([WRAP, LOOK_UP, UNWRAP]);
 });
 
 test("a missing file, a device and a truncated file are refused before any call", async () => {
@@ -219,27 +223,88 @@ test("a missing file, a device and a truncated file are refused before any call"
     expect(vault.listCalls()).toEqual([]);
 });
 
-describe("a server that accepts the snapshot, but keeps its old data,", () => {
-    /** Lets the restore's deadline pass, so that it gives up after this answer. */
-    function answerLate(data: unknown) {
-        if (listRestores().length > 0) jest.spyOn(Date, "now").mockReturnValue(Date.now() + 3_600_000);
-        return { data };
+test("a file is not sent by a token that cannot compare it with the server", async () => {
+    vault.answer({ [DOWNLOAD]: refuse(403) });
+    await expect(restoreLocal()).rejects.toThrow("The token cannot read");
+    expect(vault.listWrites()).toEqual([]);
+});
+
+describe.each([
+    ["a file", restoreLocal],
+    ["a bucket", restoreStored],
+])("once the server has a snapshot from %s", (_source, run) => {
+    afterEach(() => void jest.restoreAllMocks());
+    const GONE = refuse(400, "wrapping token is not valid or does not exist");
+    const cutConnection = () => {
+        throw new Error("The connection is cut.");
+    };
+
+    /** After the upload, each look at the marker gets the next answer, and takes so long. */
+    function answerLooks(stepMs: number, ...answers: Parameters<typeof answerInTurn>): void {
+        let now = Date.now();
+        jest.spyOn(Date, "now").mockImplementation(() => now);
+        const next = answerInTurn(...answers);
+        vault.answer({ [LOOK_UP]: () => (listRestores().length === 0 ? {} : ((now += stepMs), next())) });
     }
-    afterEach(() => {
-        jest.restoreAllMocks();
+
+    test("the restore fails if the marker stays, and deletes it", async () => {
+        answerLooks(APPLY_DELAY_MS, {});
+        await expect(run()).rejects.toMatchObject({
+            cause: 1,
+            message: expect.stringContaining("has not applied it"),
+        });
+        expect(vault.listWrites().at(-1)).toBe(UNWRAP);
     });
 
-    test.each([
-        ["a file", restoreLocal],
-        ["a bucket", restoreStored],
-        ["a bucket, without a canary", () => restoreStored({}, archive, { canary: undefined })],
-    ])("fails a restore from %s", async (_source, run) => {
-        vault.answer({
-            [READ_CANARY]: () => answerLate({ nonce: "old", written_at: "" }),
-            [`GET ${MARKER}`]: () => answerLate(vault.listBodies(`POST ${MARKER}`)[0]),
-        });
-        await expect(run()).rejects.toThrow("not serving the restored data");
+    test("it is restored if the marker goes after a while, whatever becomes of the token", async () => {
+        answerLooks(APPLY_DELAY_MS - 1, {}, refuse(503), refuse(503), GONE);
+        expect(await run()).toContain('"result":"restored"');
+        expect(vault.calls.filter(({ line, token }) => line === LOOK_UP && token !== undefined)).toEqual([]);
     });
+
+    test.each([refuse(403, "permission denied"), refuse(400, "other"), refuse(404), refuse(503)])(
+        "the result is unknown if the server only says %j",
+        async (answer) => {
+            answerLooks(400_000, answer);
+            await expect(run()).rejects.toMatchObject(unknown("has not answered"));
+        },
+    );
+
+    test("the result is unknown if the marker may have expired", async () => {
+        answerLooks(86_400_000, GONE);
+        await expect(run()).rejects.toMatchObject(unknown("has expired"));
+    });
+
+    test.each<Script>([{ [WRAP]: refuse(403) }, { [WRAP]: {} }, { [LOOK_UP]: GONE }])(
+        "the result is unknown without a marker: %j",
+        async (script) => {
+            vault.answer(script);
+            await expect(run()).rejects.toMatchObject(unknown("sys/wrapping/wrap"));
+            expect(listRestores()).toEqual([RESTORE]);
+        },
+    );
+
+    test("a forced restore fails if the server neither seals itself nor loses the marker", async () => {
+        archive = await buildArchive({ "core/seal-config": '{"type":"shamir"}' });
+        answerLooks(APPLY_DELAY_MS, {});
+        vault.answer({
+            [RESTORE]: refuse(400, "another seal key"),
+            "GET sys/seal-status": { ...STATUS, type: "shamir" },
+        });
+        await expect(run({ forceShamir: true })).rejects.toThrow("has not applied it");
+    });
+
+    test.each([cutConnection, () => refuse(504)])(
+        "the marker decides if the answer is lost: %#",
+        async (lose) => {
+            vault.answer({ [RESTORE]: lose });
+            expect(await run()).toContain('"result":"restored"');
+            vault.calls = [];
+            answerLooks(APPLY_DELAY_MS, {});
+            await expect(run()).rejects.toMatchObject(unknown("Before you try again.*http_read_timeout"));
+            expect(listRestores()).toEqual([RESTORE]);
+        },
+    );
 });
 
 test.each([
@@ -252,63 +317,11 @@ test.each([
     expect(vault.listCalls()).toEqual([]);
 });
 
-test("a snapshot is not sent again after a lost answer", async () => {
-    vault.answer({
-        [RESTORE]: () => {
-            throw new Error("The connection is cut.");
-        },
-    });
-    await expect(restoreLocal()).rejects.toThrow(/it may have been restored.*http_read_timeout/s);
-    expect(listRestores()).toEqual([RESTORE]);
-});
-
-test("a canary that the server had before counts only once it has had time to apply the snapshot", async () => {
-    // The clock runs fast, to shorten the wait.
-    const [start, origin] = [Date.now(), performance.now()];
-    const clock = jest
-        .spyOn(Date, "now")
-        .mockImplementation(() => start + Math.round((performance.now() - origin) * 5));
-    let [sentAt, readAt] = [Infinity, 0];
-    vault.answer({
-        [RESTORE]: () => {
-            sentAt = Date.now();
-            return {};
-        },
-        [READ_CANARY]: () => {
-            readAt = Date.now();
-            return CANARY;
-        },
-    });
-    await restoreStored().finally(() => {
-        clock.mockRestore();
-    });
-    expect(readAt - sentAt).toBeGreaterThanOrEqual(APPLY_DELAY_MS);
-});
-
-test("a token that cannot write the marker is not told that the data was replaced", async () => {
-    const start = Date.now();
-    let skipped = 0;
-    const clock = jest.spyOn(Date, "now").mockImplementation(() => start + skipped);
-    vault.answer({
-        [`POST ${MARKER}`]: refuse(403),
-        [`GET ${MARKER}`]: refuse(403),
-        "GET sys/leader": () => {
-            if (listRestores().length > 0) skipped += APPLY_DELAY_MS;
-            return LEADER;
-        },
-    });
-    const printed = await restoreLocal().finally(() => {
-        clock.mockRestore();
-    });
-    expect(printed).toContain('"replaced":false');
-});
-
 describe("a slow or large upload", () => {
     afterEach(() => void jest.restoreAllMocks());
 
     test.each([
         [500, "read tcp: i/o timeout", "http_read_timeout = "],
-        [504, "", "Check the server before"],
         [413, "", "max_request_size"],
         [500, "no space left on device", "TMPDIR"],
         [403, "permission denied", "token renew"],
@@ -334,56 +347,15 @@ describe("a slow or large upload", () => {
         await expect(restoreLocal()).rejects.toThrow(/nothing was restored.*http_read_timeout/s);
     });
 
-    describe.each([
-        ["a file", restoreLocal],
-        ["a bucket", restoreStored],
-    ])("from %s", (_source, run) => {
-        /** The upload takes ten minutes. Afterwards, the server refuses the token, unless it has kept its data. */
-        function runSlowly(ttl: number | undefined, nextLeader: string, keepsData = false): Promise<string> {
-            let now = Date.now();
-            jest.spyOn(Date, "now").mockImplementation(() => now);
-            const isSent = () => listRestores().length > 0;
-            const read = () => {
-                if (!isSent()) return undefined;
-                now += APPLY_DELAY_MS;
-                const marker = vault.calls.find(({ line }) => line === `POST ${MARKER}`)?.body ?? {};
-                return keepsData ? { data: { nonce: "later", written_at: "", ...marker } } : refuse(403);
-            };
-            vault.answer({
-                "GET auth/token/lookup-self": ttl === undefined ? refuse(403) : { data: { ttl } },
-                "GET sys/leader": () => ({ ...LEADER, leader_cluster_address: isSent() ? nextLeader : "a" }),
-                [RESTORE]: () => ({ at: (now += 600_000) }),
-                [READ_CANARY]: read,
-                [`GET ${MARKER}`]: read,
-            });
-            return run();
-        }
-
-        test.each([0, 3_600])(
-            "counts as restored if a token of %d s is refused, by any leader",
-            async (ttl) => {
-                expect(await runSlowly(ttl, "b")).toContain('"replaced":true');
-            },
-        );
-
-        test.each([300, undefined])("is unchecked if a token of %s s may have expired", async (ttl) => {
-            expect(await runSlowly(ttl, "a")).toContain('"replaced":false');
-        });
-
-        test.each([
-            [300, false],
-            [3_600, true],
-        ])("fails after a hand-over, with a token of %d s", async (ttl, keepsData) => {
-            await expect(runSlowly(ttl, "b", keepsData)).rejects.toThrow("Another node became active");
-        });
-    });
-
     test("gets more time to be applied", async () => {
-        const applyInAnHour = (size: number) => {
-            jest.spyOn(Date, "now").mockReturnValueOnce(0).mockReturnValue(3_600_000);
-            return waitUntilRestored(size, () => Promise.resolve("applied"));
-        };
-        expect(await applyInAnHour(2 ** 31)).toBe("applied");
-        await expect(applyInAnHour(1e6)).rejects.toThrow("not serving");
+        archive = await buildArchive({ large: randomBytes(9_000).toString("base64") });
+        let now = Date.now();
+        jest.spyOn(Date, "now").mockImplementation(() => now);
+        const next = answerInTurn(refuse(503), refuse(503), refuse(400, "wrapping token is not valid"));
+        const steps = [300_001];
+        vault.answer({
+            [LOOK_UP]: () => (listRestores().length === 0 ? {} : ((now += steps.pop() ?? 0), next())),
+        });
+        expect(await restoreLocal()).toContain('"result":"restored"');
     });
 });

@@ -32,6 +32,7 @@ test("a real server's archive is whole, and says its index and its sizes", async
         formatVersion: 1,
         stateSize: 12_642,
         sealKey: "test",
+        sealedSums: expect.stringMatching(/^CqgBWaCR.*EdGVzdA==$/),
         size: REAL.length,
         sha256: sha256(REAL),
     });
@@ -51,6 +52,7 @@ test("whatever its chunks and its data, a whole archive is taken", async () => {
                     term: 3,
                     formatVersion: 1,
                     stateSize: state.length,
+                    sealedSums: btoa("sealed"),
                     size: bytes.length,
                     sha256: sha256(bytes),
                 });
