@@ -185,8 +185,10 @@ describe("You already have a Vault", function () {
             join(directory, "pki.hcl"),
             readVaultPolicy("vault-pki").replaceAll("pki_private_issuer", "pki_apps"),
         );
-        await vault.run("bao policy read apps-deploy >> pki.hcl && bao policy write apps-deploy pki.hcl");
-        const policyPath = "sys/policies/acl/apps-deploy";
+        await vault.run(
+            "bao policy read portcullis-apps-deploy >> pki.hcl && bao policy write portcullis-apps-deploy pki.hcl",
+        );
+        const policyPath = "sys/policies/acl/portcullis-apps-deploy";
         original[policyPath] = (await readObjects())[policyPath];
         const certManager = { name: "apps", boundCidrs: ["10.0.0.0/16"] };
         const pki = addPki({

@@ -85,7 +85,7 @@ describe("the aws commands of the recovery page", function () {
     });
 
     it("allow what enableSsm allows, and take it away again", async () => {
-        const show = "aws iam get-role-policy --role-name node-role --policy-name recovery\n";
+        const show = "aws iam get-role-policy --role-name node-role --policy-name portcullis-recovery\n";
         const printed = await run(
             ...shellBlocks(LOCKED_OUT, "Without enableSsm"),
             show,

@@ -227,7 +227,11 @@ describe("the pages' commands", function () {
                 );
                 const [destroy = ""] = shellBlocks("docs/emergency/leaked.md", "An AppRole's secret id");
                 const signIn = "bao write auth/approle/login role_id=@role-id secret_id=@secret-id";
-                await run(`${signIn}\n${destroy.replace("cert-manager", "snapshot")}`, place, directory);
+                await run(
+                    `${signIn}\n${destroy.replace("cert-manager", "portcullis-snapshot")}`,
+                    place,
+                    directory,
+                );
                 await assert.rejects(run(signIn, place, directory), /invalid role or secret ID/);
             }));
     });

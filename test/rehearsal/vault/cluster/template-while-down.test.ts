@@ -1,10 +1,11 @@
-/** The manual's way to give a ProductionVault of 0.5.0 today's launch template while no node answers. */
+/** How a ProductionVault of an earlier release gets today's launch template, also while no node answers. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { createReadStream, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "mocha";
 import { readDeclaredSettings } from "../../../../cli/vault/snapshot/rebuild/observe-group";
+import { checkArchive } from "../../../../provider/vault/snapshot/archive/archive";
 import * as current from "../../../../sdk/vault";
 import { startAwsMock } from "../../../../tools/services/aws/mock";
 import { NETWORK } from "../../../../tools/services/aws/mock/network";
@@ -16,6 +17,7 @@ import { certified, makeTiers } from "../../../support/pki/tiers";
 import { shellBlocks } from "../../../support/shared/pages";
 import { requireProviders } from "../../../support/shared/providers";
 import { installRelease } from "../../../support/shared/releases/released-package";
+import { failureOf, toldBy } from "../../../support/shared/secrets";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { LateNode } from "../../../support/vault/cluster/late-node";
 import { carryOutRefreshes } from "../../../support/vault/cluster/mock-refreshes";
@@ -28,7 +30,7 @@ import {
 } from "../../../support/vault/production-files";
 import { outputOf } from "../../../support/vault/vault-pki-program";
 
-describe("a ProductionVault of 0.5.0 that is down", function () {
+describe("a ProductionVault of an earlier release", function () {
     this.timeout(1_800_000);
     const open = awsStacks();
     const closers: (() => unknown)[] = [];
@@ -36,16 +38,20 @@ describe("a ProductionVault of 0.5.0 that is down", function () {
         for (const close of closers.reverse()) await close();
     });
 
-    it("gets a launch template that takes slow uploads, and keeps its instances", async function () {
+    async function deployRelease(test: Mocha.Context, version: string) {
         const providers = ["aws", "tls", "vault"] as const;
-        await requireProviders(this, ...providers);
+        await requireProviders(test, ...providers);
         const directory = mkdtempSync(join(tmpdir(), "portcullis-down-"));
         closers.push(() => {
             rmSync(directory, { recursive: true, force: true });
         });
-        const release = foundOrSkip(this, await installRelease("0.5.0", join(directory, "release")));
-        const node = await LateNode.reserve(foundOrSkip(this, await findOpenBao()), join(directory, "node"));
-        const awsMock = await startAwsMock(foundOrSkip(this, await findMoto()));
+        const release = foundOrSkip(test, await installRelease(version, join(directory, "release")));
+        const node = await LateNode.reserve(
+            foundOrSkip(test, await findOpenBao()),
+            join(directory, "node"),
+            'cluster_name = "main"',
+        );
+        const awsMock = await startAwsMock(foundOrSkip(test, await findMoto()));
         closers.push(
             () => awsMock.end(),
             () => node.end(),
@@ -95,6 +101,44 @@ describe("a ProductionVault of 0.5.0 that is down", function () {
         const issuerRequest = outputOf((await old.up()).outputs, "issuerRequest");
         writeFiles(folder, { "issuer.pem": await certified("issuer", issuerRequest, intermediate) });
         await old.up();
+        let state = await old.exportState();
+        /** Takes the stack over with today's package. */
+        const openToday = async (upgrades = {}, variables = {}) => {
+            const stack = await open(() => declare(current, upgrades), {
+                ...options,
+                environment: { ...environment, ...variables },
+            });
+            await stack.importState(state);
+            const up = (...more: Parameters<typeof stack.up>) =>
+                stack.up(...more).finally(async () => (state = await stack.exportState()));
+            return { stack, up };
+        };
+        return { directory, folder, node, refreshes, readLimit, openToday };
+    }
+
+    it("is saved before its nodes are replaced, with no option set", async function () {
+        const { folder, refreshes, openToday } = await deployRelease(this, "0.6.0");
+        const pipeline = await openToday({}, { CI: "true" });
+        assert.match(toldBy(await failureOf(pipeline.up())), /set `cluster\.upgrades\.snapshotFolder`/);
+        assert.equal(refreshes.count(), 0);
+        await (await openToday()).up();
+        assert.equal(refreshes.count(), 1);
+        const [, file = "", ...others] = readdirSync(join(folder, "snapshots")).sort();
+        assert.deepEqual(others, []);
+        await checkArchive(createReadStream(join(folder, "snapshots", file)));
+    });
+
+    it("keeps its nodes while it is down, until the snapshot is skipped", async function () {
+        const { node, refreshes, openToday } = await deployRelease(this, "0.6.0");
+        await node.end();
+        assert.match(toldBy(await failureOf((await openToday()).up())), /PORTCULLIS_SKIP_SNAPSHOT=main\b/);
+        assert.equal(refreshes.count(), 0);
+        await (await openToday({}, { PORTCULLIS_SKIP_SNAPSHOT: "main" })).up();
+        assert.equal(refreshes.count(), 1);
+    });
+
+    it("gets a launch template that takes slow uploads while it is down, and keeps its instances", async function () {
+        const { directory, node, refreshes, readLimit, openToday } = await deployRelease(this, "0.5.0");
         assert.equal(await readLimit(), 30_000);
         const instances = await refreshes.instances();
         await node.end();
@@ -102,11 +146,7 @@ describe("a ProductionVault of 0.5.0 that is down", function () {
         const [, target] =
             /--target '(.+)'/.exec(shellBlocks("docs/operate/snapshots.md", "A slow link").join()) ?? [];
         assert.ok(target);
-        const stack = await open(
-            () => declare(current, { rolling: false, snapshotFolder: directory }),
-            options,
-        );
-        await stack.importState(await old.exportState());
+        const { stack } = await openToday({ rolling: false, snapshotFolder: directory });
         await stack.preview({ target: [target] });
         await stack.up({ target: [target] });
         assert.equal(await readLimit(), 90 * 60_000);

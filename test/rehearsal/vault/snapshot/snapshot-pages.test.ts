@@ -197,7 +197,8 @@ describe("the commands of the pages on snapshots", function () {
         await succeeds("bao secrets disable team/kv; bao namespace create team");
         assert.match(await succeeds(save, team), /"mount":"portcullis-canary"/);
 
-        await succeeds(shellBlocks("docs/reference/commands/snapshot.md", "Namespaces").join(""));
+        const commands = shellBlocks("docs/reference/commands/snapshot.md", "Namespaces").join("");
+        await succeeds(commands.replaceAll("portcullis-snapshot", "snapshot"));
         await succeeds(
             `bao auth enable approle
             echo 'path "*" { capabilities = ["create", "read", "update"] }' | bao policy write all -

@@ -22,12 +22,13 @@ export class LateNode {
         private readonly program: VaultProgram,
         private readonly directory: string,
         private readonly port: number,
+        private readonly extraConfig: string,
     ) {}
 
     /** Chooses the address. Connections to it are refused until the server has started. */
-    static async reserve(program: VaultProgram, directory: string): Promise<LateNode> {
+    static async reserve(program: VaultProgram, directory: string, extraConfig = ""): Promise<LateNode> {
         const [port = 0] = await findFreePorts(1);
-        return new LateNode(program, directory, port);
+        return new LateNode(program, directory, port, extraConfig);
     }
 
     get address(): string {
@@ -45,12 +46,12 @@ export class LateNode {
 
     async #start(secret: unknown) {
         const files = filesSchema.parse(JSON.parse(String(secret)));
-        const { program, directory } = this;
+        const { program, directory, extraConfig } = this;
         const tls = { certificate: join(directory, "server.pem"), privateKey: join(directory, "key.pem") };
         mkdirSync(directory);
         writeFileSync(tls.certificate, files.certificate);
         writeFileSync(tls.privateKey, files.privateKey, { mode: 0o600 });
-        const server = await startSingleNode({ program, directory, tls });
+        const server = await startSingleNode({ program, directory, tls, extraConfig });
         const { port } = new URL(await this.route(server, files));
         const reach = () => connect(Number(port), "127.0.0.1");
         return { server, balancer: forwarder(reach).listen(this.port, "127.0.0.1") };
