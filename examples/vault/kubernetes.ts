@@ -47,6 +47,7 @@ export function deploy(
         });
         new VaultBackup(backup.name, {
             bucketName,
+            clusterName: "vault-backup", // the snapshots' folder, for `--cluster`
             region,
             copyTo: { region: secondRegion },
             namespace: backup.namespace,

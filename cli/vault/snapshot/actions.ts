@@ -4,11 +4,13 @@
  */
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
 import { saveSnapshot, type SaveEvent } from "../../../provider/vault/snapshot/save";
-import { findSnapshot, listSnapshots, verifySnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
+import { listSnapshots, type StoredSnapshot } from "../../../workloads/vault/snapshot-jobs/catalogue";
+import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
+import { findSnapshotToCheck, verifySnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
 import { createMetricsReporter } from "./metrics";
 import { formatAge, formatSize, type Reporter } from "../../shared/terminal/report";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
-import { runSnapshotAction, withStore } from "./run";
+import { runSnapshotAction, warnThrough, withStore } from "./run";
 import { readVaultLogin, readVaultNamespace, readVaultTarget, toSnapshotLocation } from "./settings";
 import type { BucketFlags, MetricsFlags, PruneFlags, SaveFlags } from "./settings";
 
@@ -37,7 +39,7 @@ export async function save(flags: SaveFlags): Promise<void> {
                 },
             });
             const durationMs = Math.round(performance.now() - started);
-            await reportMetrics(report, { bytes: manifest.size, durationMs });
+            await reportMetrics(report, manifest, durationMs);
             return {
                 json: { saved: key, durationMs, manifest },
                 text: `Saved ${key} (${formatSize(manifest.size)}, index ${manifest.index}).\n`,
@@ -49,23 +51,40 @@ export async function save(flags: SaveFlags): Promise<void> {
 export async function list(flags: BucketFlags): Promise<void> {
     await runSnapshotAction(flags, () =>
         withStore(flags, async (store) => {
-            const { good, incomplete } = await withWaitIndicator("Listing the snapshots", () =>
+            const { good, incomplete, damaged } = await withWaitIndicator("Listing the snapshots", () =>
                 listSnapshots(store, toSnapshotLocation(flags)),
             );
             const now = Date.now();
-            const rows = good.map(({ id, size, index, lastModified }) => {
-                return { id, size, index, lastModified, ageMs: now - lastModified.getTime() };
+            const getAgeMs = ({ lastModified }: StoredSnapshot): number => now - lastModified.getTime();
+            const formatLine = (snapshot: StoredSnapshot): string =>
+                `${snapshot.id}  ${formatSize(snapshot.size).padStart(9)}  ${formatAge(getAgeMs(snapshot))} ago${snapshot.drill ? `  drill: ${snapshot.drill.result}` : ""}\n`;
+            const clusters = groupByCluster(good);
+            const text = [
+                ...clusters.flatMap(({ newest, snapshots }) => [
+                    clusters.length > 1 ? `Of ${describeOrigin(newest.manifest)}:\n` : "",
+                    ...snapshots.map(formatLine),
+                ]),
+                ...incomplete.map((key) => `incomplete, cannot be restored: ${key}\n`),
+                ...damaged.map(({ id }) => `damaged, cannot be restored: ${id}\n`),
+            ].join("");
+            const rows = good.map((snapshot) => {
+                const { id, size, index, lastModified, manifest } = snapshot;
+                const { clusterId, address, savedBy } = manifest;
+                const ageSeconds = getAgeMs(snapshot) / 1_000;
+                return {
+                    id,
+                    size,
+                    index,
+                    lastModified,
+                    ageSeconds,
+                    clusterId,
+                    address,
+                    savedBy,
+                    drill: snapshot.drill?.result,
+                };
             });
-            const lines = rows.map(
-                ({ id, size, ageMs }) => `${id}  ${formatSize(size).padStart(9)}  ${formatAge(ageMs)} ago\n`,
-            );
-            const incompleteLines = incomplete.map((key) => `incomplete, cannot be restored: ${key}\n`);
-            const text = [...lines, ...incompleteLines].join("");
             return {
-                json: {
-                    good: rows.map(({ ageMs, ...row }) => ({ ...row, ageSeconds: ageMs / 1_000 })),
-                    incomplete,
-                },
+                json: { good: rows, incomplete, damaged: damaged.map(({ id }) => id) },
                 text: text === "" ? "No snapshots.\n" : text,
             };
         }),
@@ -77,7 +96,12 @@ export async function verify(snapshotName: string, flags: MetricsFlags): Promise
         const reportMetrics = createMetricsReporter(flags, "verify");
         const started = performance.now();
         return withStore(flags, async (store) => {
-            const snapshot = await findSnapshot(store, toSnapshotLocation(flags), snapshotName);
+            const snapshot = await findSnapshotToCheck(
+                store,
+                toSnapshotLocation(flags),
+                snapshotName,
+                warnThrough(report),
+            );
             let bytes = 0;
             const archive = await verifySnapshot(store, snapshot, (chunk) => {
                 bytes += chunk.length;
@@ -87,7 +111,7 @@ export async function verify(snapshotName: string, flags: MetricsFlags): Promise
                 );
             });
             const durationMs = Math.round(performance.now() - started);
-            await reportMetrics(report, { bytes: archive.size, durationMs });
+            await reportMetrics(report, snapshot.manifest, durationMs);
             return {
                 json: { verified: snapshot.key, manifest: snapshot.manifest },
                 text: `${snapshot.key} is complete: ${formatSize(archive.size)}, index ${archive.index}, as its manifest says.\n`,
@@ -106,7 +130,7 @@ export async function prune(flags: PruneFlags): Promise<void> {
             const droppedIds = drop.map(({ id }) => id);
             return {
                 json: { kept: keep.length, [dryRun ? "wouldDelete" : "deleted"]: droppedIds },
-                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} snapshots; the newest ${keep.length} stay.\n`,
+                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} snapshots; ${keep.length} stay.\n`,
             };
         }),
     );

@@ -37,6 +37,13 @@ export function addBucketOptions(command: Command, isRequired = true): Command {
         );
 }
 
+/** Adds the options of the commands that run on a schedule. */
+function addJobOptions(command: Command): Command {
+    return addBucketOptions(command).addOption(
+        envOption("--saved-by <name>", "SAVED_BY", "name of this backup, if others save to the same folder"),
+    );
+}
+
 function addMetricsOptions(command: Command): Command {
     const description = "Prometheus Pushgateway to report success to: time, size and duration";
     return command
@@ -84,7 +91,7 @@ function addLoginOptions(command: Command): Command {
 }
 
 function saveCommand(): Command {
-    const command = addBucketOptions(new Command("save"))
+    const command = addJobOptions(new Command("save"))
         .summary("save a snapshot of Vault")
         .description(
             "Save a snapshot of Vault to S3. The snapshot is checked during the upload. An incomplete or outdated one never becomes an S3" +
@@ -118,13 +125,15 @@ function saveCommand(): Command {
 function listCommand(): Command {
     const command = addBucketOptions(new Command("list"))
         .summary("list the snapshots")
-        .description("List the complete snapshots, newest first, and the incomplete ones.")
+        .description(
+            "List each cluster's complete snapshots, newest first, and then those that cannot be restored.",
+        )
         .action(async (flags: BucketFlags) => (await loadActions()).list(flags));
     return withExamples(command, "portcullis snapshot list --bucket backups --cluster main");
 }
 
 function verifyCommand(): Command {
-    const command = addMetricsOptions(addBucketOptions(new Command("verify")))
+    const command = addMetricsOptions(addJobOptions(new Command("verify")))
         .summary("check a snapshot against its manifest")
         .description("Read a snapshot back, and check it against its manifest and its own checksums.")
         .argument("[snapshot]", "name of the snapshot, or latest", "latest")
@@ -170,7 +179,7 @@ function restoreCommand(): Command {
 
 /** Defines `snapshot drill`. A drill is a trial restore, which proves that a snapshot is usable. */
 function drillCommand(): Command {
-    const command = addBucketOptions(new Command("drill"))
+    const command = addJobOptions(new Command("drill"))
         .summary("restore a snapshot into a temporary server, and compare")
         .description(
             "Restore a snapshot into a temporary Vault server on loopback, and compare it with the snapshot's manifest: canary, " +
@@ -224,7 +233,7 @@ function drillCommand(): Command {
 }
 
 function copyCommand(): Command {
-    const command = addBucketOptions(new Command("copy"))
+    const command = addJobOptions(new Command("copy"))
         .summary("copy new snapshots to a second bucket")
         .description(
             "Copy new snapshots to a second bucket, checking each against its manifest. Then delete all but the newest ones " +
@@ -253,10 +262,10 @@ function copyCommand(): Command {
 }
 
 function pruneCommand(): Command {
-    const command = addBucketOptions(new Command("prune"))
+    const command = addJobOptions(new Command("prune"))
         .summary("delete old snapshots")
         .description(
-            "Delete all complete snapshots but the newest ones. Nothing is deleted if the bucket's listing is incomplete.",
+            "Delete a cluster's complete snapshots, but not the newest ones or the last that passed a drill. Nothing is deleted unless the whole folder could be read.",
         )
         .addOption(
             envOption("--keep-last <count>", "KEEP_LAST", "number of snapshots to keep")

@@ -4,7 +4,7 @@ import { copySnapshots } from "../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
 import { formatSize } from "../../shared/terminal/report";
 import { createMetricsReporter } from "./metrics";
-import { runSnapshotAction, withStore } from "./run";
+import { runSnapshotAction, warnThrough, withStore } from "./run";
 import { toSnapshotLocation, type MetricsFlags } from "./settings";
 
 export interface CopyFlags extends MetricsFlags {
@@ -31,12 +31,13 @@ export async function copy(flags: CopyFlags): Promise<void> {
             ...(toKmsKeyId !== undefined && { kmsKeyId: toKmsKeyId }),
         };
         return withStore(targetFlags, async (target) => {
-            const copied = await withStore(flags, (source) =>
+            const { copied, newest } = await withStore(flags, (source) =>
                 copySnapshots({
                     source,
                     target,
                     location,
                     keepLast,
+                    warn: warnThrough(report),
                     onCopied: ({ id, size }) => {
                         report.log({ event: "copied", id, size }, `Copied ${id} (${formatSize(size)}).`);
                     },
@@ -44,7 +45,7 @@ export async function copy(flags: CopyFlags): Promise<void> {
             );
             const { keep, drop } = await pruneSnapshots(target, location, keepLast);
             const durationMs = Math.round(performance.now() - started);
-            await reportMetrics(report, { bytes: keep[0]?.size ?? 0, durationMs });
+            for (const { manifest } of newest) await reportMetrics(report, manifest, durationMs);
             return {
                 json: {
                     copied: copied.map(({ id }) => id),

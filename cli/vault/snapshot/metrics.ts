@@ -5,6 +5,7 @@ import { sendHttpRequest } from "../../../provider/shared/https/send-request";
 import { explainFailure } from "../../../provider/shared/https/explain";
 import { toTransportFailure } from "../../../provider/shared/https/failure";
 import { findProxy } from "../../../provider/shared/https/proxy";
+import type { Manifest } from "../../../provider/vault/snapshot/manifest";
 import { parsePushgatewayUrl } from "../../../workloads/vault/snapshot-jobs/pushgateway";
 import type { Reporter } from "../../shared/terminal/report";
 import type { MetricsFlags } from "./settings";
@@ -41,17 +42,21 @@ export function formatMetrics({ command, at, bytes, seconds }: CommandMetrics): 
 /**
  * Builds the URL of the metrics group for this command and cluster.
  * @param gatewayAddress the Pushgateway's address, such as "http://pushgateway.monitoring:9091"
+ * @param source tells apart the clusters of one name: the backup's name, or else Vault's address
  * @throws PortcullisError `InvalidConfiguration`, which never quotes the URL
  */
 export function buildMetricsUrl(
     gatewayAddress: string,
     command: CommandMetrics["command"],
     cluster: string,
+    source?: string,
 ): URL {
     const url = parsePushgatewayUrl(gatewayAddress);
     const basePath = url.pathname.replace(/\/+$/, "");
     const group = `job/portcullis-snapshot-${command}/cluster/${encodeURIComponent(cluster)}`;
-    return new URL(`${basePath}/metrics/${group}`, url.origin);
+    // The gateway takes a value with slashes only in base64.
+    const label = source === undefined ? "" : `/source@base64/${Buffer.from(source).toString("base64url")}`;
+    return new URL(`${basePath}/metrics/${group}${label}`, url.origin);
 }
 
 /** Timeout for the entire push, so that metrics never hold up a job. */
@@ -93,10 +98,15 @@ export async function pushMetrics(
 export function createMetricsReporter(
     { pushMetrics: gatewayAddress, cluster }: MetricsFlags,
     command: CommandMetrics["command"],
-): (report: Reporter, result: { readonly bytes: number; readonly durationMs: number }) => Promise<void> {
+): (
+    report: Reporter,
+    manifest: Pick<Manifest, "size" | "savedBy" | "address">,
+    durationMs: number,
+) => Promise<void> {
     if (gatewayAddress === undefined) return () => Promise.resolve();
-    const url = buildMetricsUrl(gatewayAddress, command, cluster);
-    return async (report, { bytes, durationMs }) => {
+    parsePushgatewayUrl(gatewayAddress);
+    return async (report, { size: bytes, savedBy, address }, durationMs) => {
+        const url = buildMetricsUrl(gatewayAddress, command, cluster, savedBy ?? address);
         const at = Date.now() / 1_000;
         const body = formatMetrics({ command, at, bytes, seconds: durationMs / 1_000 });
         const pushError = await pushMetrics(url, body);

@@ -40,6 +40,12 @@ function describeUnknown({ problem, remedy, isSealed: sealed }: RestoreUnknown):
     };
 }
 
+export function warnThrough(report: Reporter): (text: string) => void {
+    return (text) => {
+        report.log({ event: "warning", text }, text);
+    };
+}
+
 export async function withStore<T>(
     flags: BucketFlags & { readonly kmsKeyId?: string },
     work: (store: ObjectStore) => Promise<T>,

@@ -16,6 +16,7 @@ export interface BucketFlags {
     readonly bucket: string;
     readonly cluster: string;
     readonly prefix: string;
+    readonly savedBy?: string;
     readonly region?: string;
     readonly s3Endpoint?: string;
     readonly json?: true;
@@ -79,8 +80,8 @@ export interface DrillFlags extends MetricsFlags, LoginFlags {
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export function toSnapshotLocation({ prefix, cluster }: BucketFlags): SnapshotLocation {
-    return { prefix, cluster };
+export function toSnapshotLocation({ prefix, cluster, savedBy }: BucketFlags): SnapshotLocation {
+    return { prefix, cluster, savedBy: savedBy === "" ? undefined : savedBy };
 }
 
 /** Reads Vault's address and TLS settings. @throws PortcullisError if they are unusable or disable verification */

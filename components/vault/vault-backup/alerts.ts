@@ -18,8 +18,8 @@ export function buildBackupAlertGroups(
     names: ObjectNames,
     alerts: AlertRuleArgs,
 ): readonly AlertGroup[] {
-    const { maxAgeSeconds, maxPruneAgeSeconds, clusterName, copy, drill } = settings;
-    const clusterPhrase = `Vault's cluster ${clusterName}`;
+    const { maxAgeSeconds, maxPruneAgeSeconds, alertName, copy, drill } = settings;
+    const clusterPhrase = `Vault's cluster ${alertName}`;
     const { urgent, warning } = resolveSeverities(alerts);
     const jobs: MonitoredJob[] = [
         {
@@ -75,12 +75,12 @@ interface MonitoredJob {
     readonly unknownSummary: string;
 }
 
-function buildJobAlerts({ namespace, clusterName }: BackupSettings, monitored: MonitoredJob): AlertGroup {
+function buildJobAlerts({ namespace, alertName }: BackupSettings, monitored: MonitoredJob): AlertGroup {
     const { job, alert, severity, maxAgeSeconds } = monitored;
     const lastSuccessTime = selectSeries("kube_cronjob_status_last_successful_time", namespace, {
         cronjob: job,
     });
-    const labels = { severity, vault_cluster: clusterName, cronjob: job };
+    const labels = { severity, vault_cluster: alertName, cronjob: job };
     return {
         name: job,
         rules: [

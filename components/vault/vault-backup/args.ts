@@ -128,7 +128,7 @@ export type BackupAuthArgs =
     | { kubernetes: BackupKubernetesAuthArgs };
 
 export interface BackupRetentionArgs {
-    /** The number of complete snapshots to keep, at least 1. Default: 30. */
+    /** The number of complete snapshots to keep, at least 1. The last one that passed a drill stays too. Default: 30. */
     keepLast?: number;
     /** The cron schedule for deleting older snapshots, in UTC. Default: "47 4 * * *". */
     schedule?: string;
@@ -292,7 +292,10 @@ export interface VaultBackupArgs {
      * are then refused. Default: the component creates a bucket on AWS.
      */
     existingBucket?: ExistingBucketArgs;
-    /** The Vault cluster's name, used as the snapshots' folder in the bucket. Default: the component's name. */
+    /**
+     * The snapshots' folder in the bucket, and the cluster's name in alerts. Default: a deployed backup keeps its
+     * folder, and a new one gets `<component>-<project>-<stack>`. Alerts then have the component's name.
+     */
     clusterName?: string;
     /**
      * Prefix of Kubernetes object names, as in the service account `<objectName>-save`. Default: the component's name.

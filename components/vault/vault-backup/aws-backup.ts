@@ -83,14 +83,16 @@ export function createAwsBackup(
 
 /** Looks up the AWS account and partition, which the policies need for their ARNs. */
 function lookUpLocation(settings: BackupSettings, parent: pulumi.Resource): pulumi.Output<BackupLocation> {
-    const { bucketName, folder, region } = settings;
+    const { bucketName, region } = settings;
     const identity = aws("getCallerIdentity").getCallerIdentityOutput({}, { parent });
     const partitionInfo = aws("getPartition").getPartitionOutput({}, { parent });
-    return pulumi.all([identity, partitionInfo]).apply(([{ accountId }, { partition }]) => ({
-        account: accountId,
-        partition,
-        region,
-        bucketName,
-        folder,
-    }));
+    return pulumi
+        .all([identity, partitionInfo, settings.folder])
+        .apply(([{ accountId }, { partition }, folder]) => ({
+            account: accountId,
+            partition,
+            region,
+            bucketName,
+            folder,
+        }));
 }

@@ -66,7 +66,7 @@ function commandOption(check: (text: string) => unknown) {
     });
 }
 
-/** `clusterName` and `objectName` get no default here: a rename of the component is refused if they are not given. */
+/** `clusterName` and `objectName` get no default here: if they are not given, the deployed values count. */
 const fields = {
     objectName: textField(isObjectName, `Invalid name. ${NAME_REMEDY}`),
     namespace: namespaceField,
@@ -161,11 +161,6 @@ export function createBackupSchema(name: string, now: Date, args: unknown) {
                     refuse("name", `Kubernetes objects are named after the component. ${NAME_REMEDY}`);
                 else if (!hasExistingBucket)
                     refuse("name", `IAM roles are named after the component. ${NAME_REMEDY}`);
-                else if (!isGiven(values, "clusterName") && !fields.clusterName.safeParse(name).success)
-                    refuse(
-                        "clusterName",
-                        "The component's name cannot be the snapshots' folder. Give a name such as \"main\".",
-                    );
             }),
             ...(hasExistingBucket ? [existingBucketRule] : awsRules),
             createSharedAccountRule(name),

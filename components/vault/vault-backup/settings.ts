@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { getSnapshotFolder } from "../../../provider/vault/snapshot/names";
 import { deriveCopyName } from "./copy/schema";
+import type { BackupFolder } from "./folder";
 import { resolveSaveAccount } from "./jobs/auth-schema";
 import { PRUNE_TIMEOUT_MS, resolveAlertAgeSeconds } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
@@ -18,6 +19,7 @@ const COMMON_KEYS = [
     "region",
     "prefix",
     "clusterName",
+    "savedBy",
     "existingBucket",
 ] as const;
 
@@ -47,18 +49,10 @@ function resolveExistingBucket({ existingBucket }: ParsedBackupArgs) {
 export function resolveBackupSettings(
     name: string,
     args: ParsedBackupArgs,
+    folder: Readonly<Record<keyof BackupFolder, pulumi.Input<string>>>,
     rolesNamespace?: pulumi.Output<string | undefined>,
 ) {
-    const {
-        clusterName = name,
-        prefix,
-        schedule,
-        retention,
-        alerts,
-        drill,
-        copyTo,
-        noncurrentDays = 30,
-    } = args;
+    const { prefix, schedule, retention, alerts, drill, copyTo, noncurrentDays = 30 } = args;
     const timeoutMs = parseDuration(args.timeout);
     return {
         /** Prefix of the names of the Kubernetes objects. */
@@ -66,9 +60,12 @@ export function resolveBackupSettings(
         saveAccount: resolveSaveAccount(args.objectName ?? name, args),
         usesPodIdentity: args.podIdentity !== undefined,
         namespace: args.namespace,
-        clusterName,
+        /** The cluster's name in alerts, which VaultMonitoring's should match. */
+        alertName: args.clusterName ?? name,
+        clusterName: folder.clusterName,
+        savedBy: folder.savedBy,
         prefix,
-        folder: getSnapshotFolder({ prefix, cluster: clusterName }),
+        folder: pulumi.output(folder.clusterName).apply((cluster) => getSnapshotFolder({ prefix, cluster })),
         bucketName: args.bucketName,
         region: args.region,
         existingBucket: resolveExistingBucket(args),

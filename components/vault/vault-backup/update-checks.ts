@@ -1,14 +1,8 @@
 /** Refuses updates of a deployed VaultBackup that would move its snapshots or break a job's login to Vault. */
 import * as pulumi from "@pulumi/pulumi";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import {
-    readObjectName,
-    assertSafeRename,
-    type DeployedContext,
-    type NameDerivedDefault,
-} from "../../shared/labels";
+import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { isObject } from "../../shared/arguments/type-guards";
 import { locatePage } from "../../../provider/shared/manual";
 import type { ParsedBackupArgs } from "./schema";
@@ -26,30 +20,16 @@ export async function checkAgainstDeployed(
     await refuseOwnedSecrets(deployed, args);
 }
 
-const CLUSTER_NAME_VARIABLE = /"name":"PORTCULLIS_SNAPSHOT_CLUSTER","value":"([^"]+)"/;
-
-/**
- * Refuses to rename the component if `clusterName` or `objectName` defaults to its name, and so would change too.
- * Below, `child` names the child resource that has the deployed value, and `read` extracts it from the child's outputs.
- */
-function refuseRename(deployed: DeployedContext, args: ParsedBackupArgs): Promise<void> {
-    const defaults: readonly (NameDerivedDefault & { readonly property: "clusterName" | "objectName" })[] = [
-        {
-            property: "clusterName",
-            planned: deployed.name,
-            child: "save-job",
-            read: ({ spec = {} }) => CLUSTER_NAME_VARIABLE.exec(canonicalJson(spec))?.[1],
-            effect: "Snapshots would go to another folder, and the existing ones would no longer be pruned or readable by the roles.",
-        },
-        {
-            property: "objectName",
-            planned: deployed.name,
-            child: "prune",
-            read: (outputs) => readObjectName(outputs)?.replace(/-prune$/, ""),
-            effect: "The service accounts and jobs would get new names, and a role in Vault that is bound to the old service account would refuse the login.",
-        },
-    ];
-    return assertSafeRename(deployed, ...defaults.filter(({ property }) => args[property] === undefined));
+/** Refuses to rename the component if `objectName` defaults to its name, and so would change too. */
+async function refuseRename(deployed: DeployedContext, args: ParsedBackupArgs): Promise<void> {
+    if (args.objectName !== undefined) return;
+    await assertSafeRename(deployed, {
+        property: "objectName",
+        planned: deployed.name,
+        child: "prune",
+        read: (outputs) => readObjectName(outputs)?.replace(/-prune$/, ""),
+        effect: "The service accounts and jobs would get new names, and a role in Vault that is bound to the old service account would refuse the login.",
+    });
 }
 
 /** Refuses `existingBucket` while the component has a bucket on AWS, which Pulumi would try to delete with its key. */

@@ -10,6 +10,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { warn } from "../../shared/warn";
 import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
+import { chooseFolder } from "./folder";
 import { compareBackup, listCaBundles } from "./gains";
 import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
@@ -37,6 +38,8 @@ import { warnAboutBackup, NAMESPACE_WARNING } from "./warnings";
  */
 export class VaultBackup extends Component {
     public readonly bucketName: pulumi.Output<string>;
+    /** The snapshots' folder, for `--cluster` of `portcullis snapshot`. */
+    public readonly clusterName: pulumi.Output<string>;
     /** ARN of the key that encrypts the snapshots; empty with `existingBucket`. */
     public readonly kmsKeyArn: pulumi.Output<string>;
     /** ARN of the IAM role that saves snapshots; empty with `existingBucket`. */
@@ -88,7 +91,13 @@ export class VaultBackup extends Component {
         });
         const isOnAws = parsed.existingBucket === undefined;
         const context = this.createChildContext(parsed);
-        const settings = resolveBackupSettings(name, parsed, inheritNamespace([args.auth, args.drill?.auth]));
+        const folder = pulumi.output(chooseFolder(context, parsed));
+        const settings = resolveBackupSettings(
+            name,
+            parsed,
+            folder,
+            inheritNamespace([args.auth, args.drill?.auth]),
+        );
         const swaps = refuseSwaps(context, parsed.allowLockout, listCaBundles(parsed), parsed.adopt);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
@@ -119,6 +128,7 @@ export class VaultBackup extends Component {
         this.retentionRoleArn = onAws?.roles.prune.role.arn ?? none;
         this.restoreRoleArn = onAws?.roles.restore.role.arn ?? none;
         this.bucketName = onAws?.bucket.bucket ?? pulumi.output(settings.bucketName);
+        this.clusterName = folder.clusterName;
         this.drillRoleArn = pulumi.output(onAws?.roles.drill?.role.arn);
         this.copyBucketName = pulumi.output(settings.copy?.bucketName);
         this.copyKmsKeyArn = pulumi.output(onAws?.copy?.kmsKeyArn);
@@ -127,6 +137,7 @@ export class VaultBackup extends Component {
         const jobs = pulumi.all(workloads.finalResources.map(({ urn }) => urn));
         this.registerOutputs({
             bucketName: isOnAws ? this.bucketName : jobs.apply(() => settings.bucketName),
+            clusterName: jobs.apply(() => this.clusterName),
             kmsKeyArn: this.kmsKeyArn,
             writerRoleArn: this.writerRoleArn,
             retentionRoleArn: this.retentionRoleArn,

@@ -2,14 +2,11 @@
 import type * as S3 from "@aws-sdk/client-s3";
 import type { Readable } from "node:stream";
 import { connectToS3, toStoreError, type S3Connection, type S3Location } from "./connection";
-import type { ObjectStore, StoredObject, Upload } from "./store";
+import { MAX_TEXT_BYTES, type ObjectStore, type StoredObject, type Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
 import { withUnsignedPayload } from "./unsigned-payload";
 
 export type { S3Location } from "./connection";
-
-/** The size limit for `getText`, which only reads the small JSON files that describe Vault snapshots. */
-const MAX_TEXT_BYTES = 1_048_576;
 
 /** S3's limits. */
 const MAX_PARTS = 10_000;

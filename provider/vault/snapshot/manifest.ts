@@ -15,6 +15,12 @@ const manifestSchema = z.object({
     cluster: z.string(),
     /** The cluster's id, as the server reports it. */
     clusterId: z.string().min(1),
+    /** The address that the save was given. Absent, like the next two, in the manifests of releases up to 0.6.0. */
+    address: z.string().optional(),
+    /** The cluster's Raft nodes, each as `<id>@<address>`. */
+    nodes: z.array(z.string()).optional(),
+    /** The name of the backup, if it has one. */
+    savedBy: z.string().optional(),
     serverVersion: z.string(),
     /** The archive's size in bytes. */
     size: z.int().positive(),

@@ -1,6 +1,6 @@
 /**
  * Builds and parses the bucket keys of Vault snapshots, `<prefix><cluster>/<time>-<Raft index>.snap`, and of their
- * manifests, the JSON files that describe them.
+ * manifests and receipts, the JSON files that describe them and their drills (test restores).
  */
 import { invalidSettingError } from "./errors";
 
@@ -10,6 +10,8 @@ export interface SnapshotLocation {
     readonly prefix: string;
     /** The cluster's name, chosen by the user. */
     readonly cluster: string;
+    /** The name of the backup, which tells its snapshots from those that others save to the same folder. */
+    readonly savedBy?: string | undefined;
 }
 
 export interface SnapshotName {
@@ -20,14 +22,19 @@ export interface SnapshotName {
     readonly index: number;
 }
 
+export const MAX_CLUSTER_NAME_LENGTH = 100;
 const SNAPSHOT_EXTENSION = ".snap";
 const MANIFEST_EXTENSION = ".snap.json";
-/** The receipt of the last drill, in the snapshots' folder. No release takes this name for a snapshot or manifest. */
-export const RECEIPT_FILE = "last-drill.json";
+export const RECEIPT_EXTENSION = ".snap.drill.json";
+const KINDS = [
+    ["snapshot", SNAPSHOT_EXTENSION],
+    ["manifest", MANIFEST_EXTENSION],
+    ["receipt", RECEIPT_EXTENSION],
+] as const;
 
 /** @throws PortcullisError `InvalidConfiguration` if the cluster name or prefix would make keys ambiguous */
 export function validateLocation({ prefix, cluster }: SnapshotLocation): void {
-    if (!/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(cluster)) {
+    if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(cluster) || cluster.length > MAX_CLUSTER_NAME_LENGTH) {
         throw invalidSettingError(
             "cluster",
             `Invalid cluster name ${JSON.stringify(cluster.slice(0, 120))}.`,
@@ -60,17 +67,25 @@ export function manifestKey(location: SnapshotLocation, id: string): string {
     return `${getSnapshotFolder(location)}${id}${MANIFEST_EXTENSION}`;
 }
 
-/** Parses an object key. Returns undefined unless it is a snapshot or manifest in this location. */
+export function receiptKey(location: SnapshotLocation, id: string): string {
+    return `${getSnapshotFolder(location)}${id}${RECEIPT_EXTENSION}`;
+}
+
+/** Returns the key of the single receipt that releases up to 0.6.0 kept for a whole folder. */
+export function folderReceiptKey(location: SnapshotLocation): string {
+    return `${getSnapshotFolder(location)}last-drill.json`;
+}
+
+/** Parses an object key. Returns undefined unless it is a snapshot, manifest or receipt in this location. */
 export function parseSnapshotKey(
     location: SnapshotLocation,
     key: string,
-): { readonly kind: "snapshot" | "manifest"; readonly name: SnapshotName } | undefined {
+): { readonly kind: (typeof KINDS)[number][0]; readonly name: SnapshotName } | undefined {
     const folder = getSnapshotFolder(location);
-    if (!key.startsWith(folder)) return undefined;
-    const match = /^([^/]*?)\.snap(\.json)?$/.exec(key.slice(folder.length));
-    const name = parseSnapshotId(match?.[1] ?? "");
-    if (match === null || name === undefined) return undefined;
-    return { kind: match[2] === undefined ? "snapshot" : "manifest", name };
+    const [kind, extension = ""] = KINDS.find(([, ending]) => key.endsWith(ending)) ?? [];
+    if (kind === undefined || !key.startsWith(folder)) return undefined;
+    const name = parseSnapshotId(key.slice(folder.length, -extension.length));
+    return name && { kind, name };
 }
 
 /** Parses a snapshot id. Returns undefined unless `formatSnapshotId` would produce exactly this text. */

@@ -174,7 +174,9 @@ describe("the deployers' IAM policies", () => {
         const policy = readPolicy("status", { component: ["ssh"], bucket: ["backup"], "key-id": ["1"] });
         const allows = [
             request("dynamodb:Scan", "table/ssh-workers-1234567"),
-            request("s3:GetObject", "backup/vault/last-drill.json"),
+            ...["last-drill.json", "1.snap.json", "1.snap.drill.json"].map((name) =>
+                request("s3:GetObject", `backup/vault/${name}`),
+            ),
             request("kms:Decrypt", "key/1", viaS3),
         ];
         const denies = [

@@ -8,7 +8,6 @@ import { z } from "zod";
 import { listen } from "../../../emulators/shared/listening";
 import { ENCRYPTED_VALUE, type ExportedResource } from "../../../provider/engine/exported-state";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
-import { formatSnapshotId } from "../../../provider/vault/snapshot/names";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";
 import { HsmCluster } from "../../../sdk/cloudhsm";
 import { VaultBackup } from "../../../sdk/kubernetes";
@@ -21,12 +20,19 @@ import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { currentAuthority } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
 import { assertFinding, runChecks, type Findings } from "../../support/status/findings";
-import { connectToMoto, deployToMoto, toPermission, type CallAws } from "../../support/status/moto-stack";
+import {
+    connectToMoto,
+    deployToMoto,
+    putSnapshot,
+    toPermission,
+    type CallAws,
+} from "../../support/status/moto-stack";
 import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 import { backup, DRILL } from "../../support/vault/snapshot/backup-arguments";
 
 const DAY_MS = 86_400_000;
 const GATES = ["saml", "oidc", "vault", "hsm", "keys", "certificates"];
+const FOLDER = "main";
 const BUCKET = "example-vault-backup";
 /** The rights that were enough in release 0.5.0. */
 const RIGHTS = [
@@ -63,7 +69,7 @@ describe("the live status of components on AWS", function () {
     };
     const checkBackup = (days = 0) => check({}, /^backup-/, days);
     const putObject = (name: string, Body: string) =>
-        call("s3", "put_object", { Bucket: BUCKET, Key: `backup/${name}`, Body });
+        call("s3", "put_object", { Bucket: BUCKET, Key: `${FOLDER}/${name}`, Body });
     const putRecord = (component: string, record: object) =>
         call("dynamodb", "put_item", {
             TableName: output(`${component}-workers`, "name"),
@@ -121,7 +127,7 @@ describe("the live status of components on AWS", function () {
                 address: "public",
                 callers: { master },
             });
-            new VaultBackup("backup", backup(tls.authorities, { drill: DRILL }));
+            new VaultBackup("backup", backup(tls.authorities, { drill: DRILL, clusterName: FOLDER }));
         }, call);
     });
     after(() => moto?.end("SIGKILL"));
@@ -141,8 +147,7 @@ describe("the live status of components on AWS", function () {
 
     it("holds the newest snapshot and the last drill against their schedules", async () => {
         const at = new Date();
-        const snapshot = formatSnapshotId(at, 7);
-        for (const extension of ["snap", "snap.json"]) await putObject(`${snapshot}.${extension}`, "{}");
+        const { id: snapshot } = await putSnapshot(call, BUCKET, FOLDER, at);
         const passed = { snapshot, at: at.toISOString() };
         await putObject("last-drill.json", JSON.stringify({ version: 1, ...passed, result: "passed" }));
         // Saves are daily, and drills weekly.
@@ -157,9 +162,10 @@ describe("the live status of components on AWS", function () {
         assertFinding(nextWeek, "backup restore", "attention", /restored in a drill 8 d ago/);
         assert.equal(later.get("backup restore")?.at, passed.at);
 
+        const { id: newer } = await putSnapshot(call, BUCKET, FOLDER, new Date(at.getTime() + 1_000));
         await putObject(
-            "last-drill.json",
-            JSON.stringify({ version: 1, ...passed, result: "failed", lastPassed: passed }),
+            `${newer}.snap.drill.json`,
+            JSON.stringify({ version: 1, snapshot: newer, at, result: "failed" }),
         );
         assertFinding(
             await checkBackup(),
@@ -167,14 +173,18 @@ describe("the live status of components on AWS", function () {
             "attention",
             /failed 0 min ago\. The snapshot .* was restored/,
         );
-        await putObject("last-drill.json", JSON.stringify({ version: 2, ...passed, result: "passed" }));
-        assertFinding(await checkBackup(), "backup restore", "unknown", /newer release/);
+        await putObject(
+            `${newer}.snap.drill.json`,
+            JSON.stringify({ version: 2, snapshot: newer, at, result: "passed" }),
+        );
+        assertFinding(await checkBackup(), "backup restore", "attention", /newer release/);
     });
 
     it("notices a copy that falls behind, and finds the receipt of a drill from the copy", async () => {
         const { authorities } = await tlsFiles();
         const changes = {
             bucketName: "copied",
+            clusterName: "two",
             copyTo: { region: "eu-central-1" },
             drill: { ...DRILL, source: "copy" },
         };
@@ -185,13 +195,12 @@ describe("the live status of components on AWS", function () {
         const environment = { ...CREDENTIALS, AWS_ENDPOINT_URL: url, PORTCULLIS_SNAPSHOT_S3_ENDPOINT: url };
         const checkIn = (days: number) =>
             runChecks(deployed, environment, { now: new Date(Date.now() + days * DAY_MS) });
-        const put = (Bucket: string, name: string, Body = "{}") =>
+        const put = (Bucket: string, name: string, Body: string) =>
             call("s3", "put_object", { Bucket, Key: `two/${name}`, Body });
         const at = new Date();
-        const snapshot = formatSnapshotId(at, 7);
-        for (const extension of ["snap", "snap.json"]) await put("copied", `${snapshot}.${extension}`);
+        const { id: snapshot } = await putSnapshot(call, "copied", "two", at);
         assertFinding(await checkIn(0), "two copy", "attention", /has no snapshot/);
-        for (const extension of ["snap", "snap.json"]) await put("copied-copy", `${snapshot}.${extension}`);
+        await putSnapshot(call, "copied-copy", "two", at);
         await put(
             "copied-copy",
             "last-drill.json",

@@ -45,6 +45,7 @@ describe("a VaultBackup after a lost state, on the real AWS provider", function 
                     seal: { kmsKeyArn: "arn:aws:kms:eu-west-3:123456789012:key/0a1b2c3d" },
                     auth,
                 },
+                clusterName: "main",
                 adopt,
             });
             return Promise.resolve({ kmsKeyArn: backup.kmsKeyArn, copyKmsKeyArn: backup.copyKmsKeyArn });

@@ -95,7 +95,7 @@ describe("what outlives a stack, on the real AWS provider", function () {
         const storage = { bucketName: "example-backup", copyTo: { region: SECOND_REGION } };
         return new VaultBackup(
             "backup",
-            backup(tls.authorities, { ...storage, alarms, adopt, deletionProtection }),
+            backup(tls.authorities, { ...storage, clusterName: "main", alarms, adopt, deletionProtection }),
         );
     };
     const declareAll = (adoptKeyArn?: string) => {

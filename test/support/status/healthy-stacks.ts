@@ -17,7 +17,6 @@ import { quorumPolicy } from "../../../provider/cloudhsm/quorum-policy";
 import { Declarations } from "../../../provider/engine/declarations";
 import { toExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
-import { formatSnapshotId } from "../../../provider/vault/snapshot/names";
 import { AccountMfa } from "../../../sdk";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";
 import { HsmCluster } from "../../../sdk/cloudhsm";
@@ -44,7 +43,7 @@ import type { VaultScene } from "../vault/vault-scene";
 import { openVaultStack } from "../vault/vault-stack";
 import type { Answer } from "./failures";
 import { toResource } from "./live-vault";
-import { connectToMoto, deployToMoto } from "./moto-stack";
+import { connectToMoto, deployToMoto, putSnapshot } from "./moto-stack";
 import type { Upstream } from "./replay";
 
 /** A service with its resources. `defer` gets what ends it. */
@@ -103,18 +102,22 @@ export async function deployOnAws(program: Moto, defer: Defer): Promise<Service>
         });
         new VaultBackup(
             "backup",
-            backup(tls.authorities, { drill: DRILL, copyTo: { region: "eu-central-1" } }),
+            backup(tls.authorities, {
+                clusterName: "main",
+                drill: DRILL,
+                copyTo: { region: "eu-central-1" },
+            }),
         );
     }, call);
     const output = (prefix: string, name: string): string =>
         z.string().parse(resources.find((each) => each.name.startsWith(prefix))?.outputs[name]);
 
     const at = new Date();
-    const snapshot = formatSnapshotId(at, 7);
-    const Body = JSON.stringify({ version: 1, snapshot, at, result: "passed" });
-    for (const Bucket of ["example-vault-backup", "example-vault-backup-copy"])
-        for (const name of [`${snapshot}.snap`, `${snapshot}.snap.json`, "last-drill.json"])
-            await call("s3", "put_object", { Bucket, Key: `backup/${name}`, Body });
+    for (const bucket of ["example-vault-backup", "example-vault-backup-copy"]) {
+        const { id } = await putSnapshot(call, bucket, "main", at);
+        const Body = JSON.stringify({ version: 1, snapshot: id, at, result: "passed" });
+        await call("s3", "put_object", { Bucket: bucket, Key: `main/${id}.snap.drill.json`, Body });
+    }
 
     const SecretId = output("keys-secret", "arn");
     await call("secretsmanager", "put_secret_value", { SecretId, SecretString: "not read" });

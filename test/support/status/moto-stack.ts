@@ -6,6 +6,7 @@ import type { Moto } from "../../../tools/services/aws/moto";
 import { REGION } from "../../../tools/services/aws/moto-calls";
 import { callAws } from "../../oracles/aws/boto";
 import { simulate } from "../shared/ordinary/simulate";
+import { buildManifest } from "../vault/snapshot/manifests";
 
 /** Calls the AWS SDK for Python, and returns the answer. */
 export type CallAws = (service: string, operation: string, parameters: object) => Promise<unknown>;
@@ -157,4 +158,13 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
         }
     }
     return parse();
+}
+
+/** Puts an archive of one byte and its manifest into a bucket's folder. */
+export async function putSnapshot(call: CallAws, Bucket: string, folder: string, savedAt: Date) {
+    const manifest = buildManifest(folder, savedAt, 7);
+    const Key = `${folder}/${manifest.id}.snap`;
+    await call("s3", "put_object", { Bucket, Key, Body: "x" });
+    await call("s3", "put_object", { Bucket, Key: `${Key}.json`, Body: JSON.stringify(manifest) });
+    return manifest;
 }

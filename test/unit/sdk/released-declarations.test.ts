@@ -45,6 +45,14 @@ const INTENDED: readonly IntendedDifference[] = [
         path: /vault-key inputs multiRegion$|vault-(tls|service) inputs kmsKeyId$|vault-role-policy inputs policy json Statement 1 Resource 0$/,
         reason: "A new seal key can be replicated, and so has another id. A deployed one stays: see seal.test.ts.",
     },
+    {
+        path: /:RolePolicy (vault-backup-prune|drilled-prune|drilled-drill)-policy inputs policy json Statement( 4 Resource 0)?$/,
+        reason: "Prune reads manifests and receipts, and each snapshot has its own receipt.",
+    },
+    {
+        path: /:CronJob (vault-backup|drilled|elsewhere)-\w+-job inputs .* containers 0 env$/,
+        reason: "The jobs name their backup in PORTCULLIS_SNAPSHOT_SAVED_BY.",
+    },
 ];
 
 beforeEach(() => {

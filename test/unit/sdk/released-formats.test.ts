@@ -5,11 +5,9 @@ import type { VaultServer } from "../../../provider/vault/client/client";
 import { readRecord } from "../../../provider/vault/initialization/record";
 import { readSharesRecord } from "../../../provider/vault/shares/record";
 import { vaultInitialization } from "../../../provider/vault/initialization/initialization";
-import { readReceipt } from "../../../workloads/vault/snapshot-jobs/receipt";
 import {
-    createTextStore,
     FAILED_DRILL,
-    LOCATION,
+    readDrills,
     PASSED_DRILL,
     receiptsSchema,
 } from "../../support/shared/releases/receipts";
@@ -29,15 +27,9 @@ const sharesSchema = z.object({
 test.each(readRecordings("receipts.json", receiptsSchema))(
     "reads the drill receipts of $name",
     async ({ passed, failed }) => {
-        expect(await readReceipt(createTextStore(passed), LOCATION)).toMatchObject({
-            ...PASSED_DRILL,
-            result: "passed",
-        });
-        expect(await readReceipt(createTextStore(failed), LOCATION)).toMatchObject({
-            ...FAILED_DRILL,
-            result: "failed",
-            lastPassed: PASSED_DRILL,
-        });
+        const first = { ...PASSED_DRILL, result: "passed" };
+        expect(await readDrills(passed)).toEqual([first]);
+        expect(await readDrills(failed)).toEqual([{ ...FAILED_DRILL, result: "failed" }, first]);
     },
 );
 

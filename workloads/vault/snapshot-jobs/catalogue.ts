@@ -1,19 +1,33 @@
 /**
- * Finds a Vault cluster's snapshots among a bucket's objects, and decides which ones to prune. A complete snapshot is
- * two objects: the archive, and a JSON manifest that describes the archive and is written after it.
+ * Finds the snapshots among a folder's objects. A complete snapshot is two objects: the archive, and a JSON manifest
+ * that describes the archive and is written after it. A drill (test restore) adds a third, its receipt.
  */
-import type { StoredObject } from "../../../provider/shared/bucket/store";
+import { MAX_TEXT_BYTES, type ObjectStore, type StoredObject } from "../../../provider/shared/bucket/store";
+import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
+import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
+    folderReceiptKey,
+    getSnapshotFolder,
+    manifestKey,
     parseSnapshotKey,
-    type SnapshotName,
+    receiptKey,
+    snapshotKey,
+    validateLocation,
     type SnapshotLocation,
+    type SnapshotName,
 } from "../../../provider/vault/snapshot/names";
+import { parseReceipts, type Receipt } from "./receipt";
 
-export interface StoredSnapshot extends SnapshotName {
-    readonly size: number;
+/** A snapshot's last drill. Its receipt is "unreadable" if it is damaged, or from a newer release. */
+export interface Drill extends Pick<Receipt, "at"> {
+    readonly result: Receipt["result"] | "unreadable";
+    /** When the bucket received the receipt. */
     readonly lastModified: Date;
-    readonly key: string;
-    readonly manifestKey: string;
+}
+
+export interface StoredSnapshot extends SnapshotName, StoredObject {
+    readonly manifest: Manifest;
+    readonly drill: Drill | undefined;
 }
 
 export interface Catalogue {
@@ -21,78 +35,105 @@ export interface Catalogue {
     readonly good: readonly StoredSnapshot[];
     /** Keys of archives without a manifest: the snapshot is still being saved, or saving it failed. */
     readonly incomplete: readonly string[];
-    /** Snapshots whose archive or manifest was overwritten with an empty object. */
-    readonly emptied: readonly SnapshotName[];
-    /** Manifests without an archive, left by an interrupted prune. */
+    /** Snapshots whose manifest is invalid, or has another size than the archive. */
+    readonly damaged: readonly (SnapshotName & { readonly manifest: Manifest | undefined })[];
+    /** Manifests and receipts without an archive, left by an interrupted prune. */
     readonly orphans: readonly StoredObject[];
 }
 
-/** Classifies a complete listing. Objects that are not this cluster's snapshots or manifests are ignored. */
-export function buildCatalogue(objects: readonly StoredObject[], location: SnapshotLocation): Catalogue {
-    const parsed = objects.flatMap((object) => {
-        const parsedKey = parseSnapshotKey(location, object.key);
-        return parsedKey === undefined ? [] : [{ object, ...parsedKey }];
-    });
-    const manifests = new Map(
-        parsed.filter(({ kind }) => kind === "manifest").map(({ object, name }) => [name.id, object]),
-    );
-    const archives = parsed.filter(({ kind }) => kind === "snapshot");
-    const archiveIds = new Set(archives.map(({ name }) => name.id));
-    const pairs = archives.flatMap(({ object, name }) => {
-        const manifest = manifests.get(name.id);
-        if (manifest === undefined) return [];
-        const isEmpty = object.size === 0 || manifest.size === 0;
-        return [{ isEmpty, name, snapshot: { ...name, ...object, manifestKey: manifest.key } }];
-    });
-    return {
-        good: pairs.flatMap(({ isEmpty, snapshot }) => (isEmpty ? [] : [snapshot])).sort(newestFirst),
-        incomplete: archives.filter(({ name }) => !manifests.has(name.id)).map(({ object }) => object.key),
-        emptied: pairs.flatMap(({ isEmpty, name }) => (isEmpty ? [name] : [])),
-        orphans: [...manifests].filter(([id]) => !archiveIds.has(id)).map(([, object]) => object),
+export interface ReadObject extends StoredObject {
+    /** The content of a manifest or receipt. */
+    readonly text?: string | undefined;
+}
+
+const PARALLEL_READS = 16;
+
+/** Lists a folder, and reads its manifests and receipts. @throws StoreFailed rather than leave one out */
+export async function listSnapshots(store: ObjectStore, location: SnapshotLocation): Promise<Catalogue> {
+    validateLocation(location);
+    const listed = await store.list(getSnapshotFolder(location));
+    const read = async (object: StoredObject): Promise<ReadObject> => {
+        const { kind = "other" } = parseSnapshotKey(location, object.key) ?? {};
+        const isText = kind === "manifest" || kind === "receipt" || object.key === folderReceiptKey(location);
+        if (!isText || object.size > MAX_TEXT_BYTES) return object;
+        return { ...object, text: await store.getText(object.key) };
     };
+    const objects: ReadObject[] = [];
+    for (let start = 0; start < listed.length; start += PARALLEL_READS)
+        objects.push(...(await Promise.all(listed.slice(start, start + PARALLEL_READS).map(read))));
+    return buildCatalogue(objects, location);
 }
 
-/** Compares by modification time, then by Raft index, then by name, so that the order is deterministic. */
-function newestFirst(a: StoredSnapshot, b: StoredSnapshot): number {
-    return b.lastModified.getTime() - a.lastModified.getTime() || b.index - a.index || (a.id < b.id ? 1 : -1);
+/** Classifies a complete listing. Objects that are not the folder's snapshots, manifests or receipts are ignored. */
+export function buildCatalogue(objects: readonly ReadObject[], location: SnapshotLocation): Catalogue {
+    const byKey = new Map(objects.map((object) => [object.key, object]));
+    const good: StoredSnapshot[] = [];
+    const incomplete: string[] = [];
+    const damaged: Catalogue["damaged"][number][] = [];
+    const orphans: StoredObject[] = [];
+    for (const object of objects) {
+        const { kind, name } = parseSnapshotKey(location, object.key) ?? {};
+        if (name === undefined) continue;
+        if (!byKey.has(snapshotKey(location, name.id))) orphans.push(object);
+        if (kind !== "snapshot") continue;
+        const manifestObject = byKey.get(manifestKey(location, name.id));
+        const manifest = tryParseManifest(manifestObject?.text ?? "", name.id, location.cluster);
+        if (manifestObject === undefined) incomplete.push(object.key);
+        else if (manifest?.size !== object.size) damaged.push({ ...name, manifest });
+        else {
+            const receipts = [receiptKey(location, name.id), folderReceiptKey(location)];
+            const [own, shared] = receipts.map((key) => byKey.get(key));
+            good.push({ ...name, ...object, manifest, drill: findLastDrill(name.id, own, shared) });
+        }
+    }
+    return { good: good.sort(newestFirst), incomplete, damaged, orphans };
 }
 
-/** Returns the snapshot with the latest time in its name, if there is any. */
-export function findNewestByName(good: readonly StoredSnapshot[]): StoredSnapshot | undefined {
-    return [...good].sort(newestNameFirst)[0];
+function tryParseManifest(text: string, id: string, cluster: string): Manifest | undefined {
+    try {
+        return parseManifest(text, id, cluster);
+    } catch (error) {
+        if (error instanceof SnapshotRefused) return undefined;
+        throw error;
+    }
 }
 
-/** Compares by the time in the name, and breaks ties with `newestFirst`. */
-function newestNameFirst(a: StoredSnapshot, b: StoredSnapshot): number {
-    return b.savedAt.getTime() - a.savedAt.getTime() || newestFirst(a, b);
+/** @param shared the folder's single receipt, which may be about any snapshot */
+function findLastDrill(id: string, own?: ReadObject, shared?: ReadObject): Drill | undefined {
+    const read = (object?: ReadObject): Drill | undefined => {
+        const receipt = parseReceipts(object?.text ?? "").find(({ snapshot }) => snapshot === id);
+        return object && receipt && { ...receipt, lastModified: object.lastModified };
+    };
+    const ofFolder = read(shared);
+    if (own === undefined) return ofFolder;
+    const { lastModified } = own;
+    const drill = read(own) ?? { result: "unreadable", at: lastModified.toISOString(), lastModified };
+    return ofFolder !== undefined && Date.parse(ofFolder.at) > Date.parse(drill.at) ? ofFolder : drill;
 }
 
-export interface PruneSelection {
-    readonly keep: readonly StoredSnapshot[];
-    readonly drop: readonly StoredSnapshot[];
-    /** Manifests of snapshots that earlier prunes deleted. */
-    readonly orphans: readonly StoredObject[];
+/** Compares by modification time, then as `newestNameFirst` does. */
+export function newestFirst(a: StoredSnapshot, b: StoredSnapshot): number {
+    return b.lastModified.getTime() - a.lastModified.getTime() || newestNameFirst(a, b);
+}
+
+/** Compares by the time in the name, then by Raft index, then by name, so that the order is deterministic. */
+export function newestNameFirst(a: SnapshotName, b: SnapshotName): number {
+    return b.savedAt.getTime() - a.savedAt.getTime() || b.index - a.index || b.id.localeCompare(a.id);
 }
 
 /**
- * Selects the snapshots to delete. A snapshot stays if it is among the newest `keepLast` by modification time or by the
- * time in its name, so more than `keepLast` may stay. Neither time is reliable alone: copying an object resets its
- * modification time, and the uploader can choose any name.
- *
- * An orphaned manifest is deleted only if it is older than the newest `keepLast` snapshots. A newer one may belong to a
- * save that finished during the listing.
+ * Returns the earlier of a snapshot's two times, since either can be too late: copying or restoring an object resets
+ * its modification time, and a wrong clock gives it a name in the future.
  */
-export function selectForPruning({ good, orphans }: Catalogue, keepLast: number): PruneSelection {
-    if (!Number.isInteger(keepLast) || keepLast < 1) throw new RangeError("keepLast must be 1 or more");
-    const newestByName = new Set([...good].sort(newestNameFirst).slice(0, keepLast));
-    const keep = good.filter((snapshot, position) => position < keepLast || newestByName.has(snapshot));
-    const retained = new Set(keep);
-    const oldestRetained = good[keepLast - 1] ?? good.at(-1);
-    return {
-        keep,
-        drop: good.filter((snapshot) => !retained.has(snapshot)),
-        orphans: orphans.filter(
-            ({ lastModified }) => oldestRetained !== undefined && lastModified < oldestRetained.lastModified,
-        ),
-    };
+export function getSavedTime({ savedAt, lastModified }: StoredSnapshot): number {
+    return Math.min(savedAt.getTime(), lastModified.getTime());
+}
+
+/** Within one second, only the manifests order the snapshots of different clusters. */
+export function lastSavedFirst(a: StoredSnapshot, b: StoredSnapshot): number {
+    return (
+        getSavedTime(b) - getSavedTime(a) ||
+        Date.parse(b.manifest.savedAt) - Date.parse(a.manifest.savedAt) ||
+        newestNameFirst(a, b)
+    );
 }

@@ -1,13 +1,87 @@
-/** Deletes a Vault cluster's old snapshots from the bucket. Each snapshot is an archive plus a JSON manifest. */
-import { selectForPruning, type PruneSelection } from "./catalogue";
-import type { SnapshotLocation } from "../../../provider/vault/snapshot/names";
-import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
+/** Deletes a Vault cluster's old snapshots from the bucket, each with its manifest and its drill's receipt. */
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
-import { listSnapshots } from "./verify";
+import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
+import { manifestKey, receiptKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
+import {
+    listSnapshots,
+    newestFirst,
+    newestNameFirst,
+    type Catalogue,
+    type StoredSnapshot,
+} from "./catalogue";
+import { groupByCluster, listActiveClusters, type Cluster } from "./clusters";
+
+export interface PruneSelection {
+    /** The snapshots that stay, of every cluster. */
+    readonly keep: readonly StoredSnapshot[];
+    readonly drop: readonly StoredSnapshot[];
+    /** What earlier prunes left of the snapshots that they deleted. */
+    readonly orphans: Catalogue["orphans"];
+}
 
 /**
- * Deletes all complete snapshots except the newest `keepLast`. Snapshots without a manifest and unrelated objects stay.
- * Nothing is deleted if the bucket's listing is incomplete.
+ * Selects the snapshots of a cluster that stay: the newest `keepLast` by modification time, and by the time in the
+ * name. Neither time is reliable alone: copying an object resets its modification time, and the uploader can choose any
+ * name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not failed any.
+ */
+export function selectRetained({ snapshots }: Cluster, keepLast: number): ReadonlySet<StoredSnapshot> {
+    const newest = [newestFirst, newestNameFirst].flatMap((order) =>
+        [...snapshots].sort(order).slice(0, keepLast),
+    );
+    const retained = new Set(
+        [
+            ...newest,
+            snapshots.find(({ drill }) => drill?.result === "passed"),
+            snapshots.find(({ drill }) => drill !== undefined),
+            [...newest, ...snapshots].find(({ drill }) => drill?.result !== "failed"),
+        ].filter((snapshot) => snapshot !== undefined),
+    );
+    // A snapshot from another address may need an older one, with the same nodes, to count as this cluster's.
+    let parts = groupByCluster([...retained]).length;
+    for (const snapshot of snapshots) {
+        if (parts === 1 || retained.has(snapshot)) continue;
+        const partsWithIt = groupByCluster([...retained, snapshot]).length;
+        if (partsWithIt < parts) retained.add(snapshot);
+        parts = Math.min(parts, partsWithIt);
+    }
+    return retained;
+}
+
+/**
+ * Selects what to delete of the clusters that are still being saved. An orphan is deleted only if it is older than the
+ * newest `keepLast` snapshots, because a newer one may belong to a save that finished during the listing.
+ * @throws PortcullisError `InvalidConfiguration`
+ */
+export function selectForPruning(
+    { good, orphans }: Catalogue,
+    keepLast: number,
+    savedBy?: string,
+): PruneSelection {
+    if (!Number.isInteger(keepLast) || keepLast < 1) {
+        throw invalidSettingError(
+            "keepLast",
+            "The newest complete snapshot must always be kept.",
+            "Give a whole number, at least 1.",
+        );
+    }
+    const dropped = new Set(
+        listActiveClusters(groupByCluster(good), savedBy).flatMap((cluster) => {
+            const retained = selectRetained(cluster, keepLast);
+            return cluster.snapshots.filter((snapshot) => !retained.has(snapshot));
+        }),
+    );
+    const oldestRetained = good[keepLast - 1] ?? good.at(-1);
+    return {
+        keep: good.filter((snapshot) => !dropped.has(snapshot)),
+        drop: good.filter((snapshot) => dropped.has(snapshot)),
+        orphans: orphans.filter(
+            ({ lastModified }) => oldestRetained !== undefined && lastModified < oldestRetained.lastModified,
+        ),
+    };
+}
+
+/**
+ * Deletes what `selectForPruning` selects. Nothing is deleted unless the whole folder could be read.
  *
  * Archives are deleted before their manifests. An interrupted prune then leaves only orphaned manifests, which the next
  * prune removes. The opposite order would leave large archives behind forever.
@@ -19,18 +93,12 @@ export async function pruneSnapshots(
     keepLast: number,
     dryRun = false,
 ): Promise<PruneSelection> {
-    if (!Number.isInteger(keepLast) || keepLast < 1) {
-        throw invalidSettingError(
-            "keepLast",
-            "The newest complete snapshot must always be kept.",
-            "Give a whole number, at least 1.",
-        );
-    }
-    const selection = selectForPruning(await listSnapshots(store, location), keepLast);
+    const selection = selectForPruning(await listSnapshots(store, location), keepLast, location.savedBy);
     if (dryRun) return selection;
     await store.delete(selection.drop.map(({ key }) => key));
     await store.delete([
-        ...selection.drop.map(({ manifestKey }) => manifestKey),
+        ...selection.drop.map(({ id }) => manifestKey(location, id)),
+        ...selection.drop.flatMap(({ id, drill }) => (drill === undefined ? [] : [receiptKey(location, id)])),
         ...selection.orphans.map(({ key }) => key),
     ]);
     return selection;

@@ -5,11 +5,11 @@ import {
     type ArchiveInfo,
     type StateListener,
 } from "../../../provider/vault/snapshot/archive/archive";
-import { buildCatalogue, findNewestByName, type Catalogue } from "./catalogue";
+import { listSnapshots, newestFirst, newestNameFirst, type Catalogue } from "./catalogue";
+import { findCurrentCluster, groupByCluster, severalClustersError, type Cluster } from "./clusters";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
     validateLocation,
-    getSnapshotFolder,
     manifestKey,
     parseSnapshotId,
     snapshotKey,
@@ -18,20 +18,17 @@ import {
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
 
+/** An archive that reached the bucket later than this after the time in its name was copied or restored there. */
+const LONGEST_SAVE_MS = 24 * 3_600_000;
+
 export interface SnapshotRef {
     readonly key: string;
     readonly manifest: Manifest;
 }
 
-/** Lists a cluster's snapshots. @throws StoreFailed if the bucket's listing is incomplete */
-export async function listSnapshots(store: ObjectStore, location: SnapshotLocation): Promise<Catalogue> {
-    validateLocation(location);
-    return buildCatalogue(await store.list(getSnapshotFolder(location)), location);
-}
-
 /**
- * Finds a snapshot and reads its manifest, but not its archive.
- * @param name the snapshot's name without folder and extension, or "latest" for the newest complete one
+ * Finds a snapshot to restore, and reads its manifest, but not its archive.
+ * @param name the snapshot's name without folder and extension, or "latest" if the folder has only one cluster's
  * @throws SnapshotRefused if there is no such snapshot; StoreFailed
  */
 export async function findSnapshot(
@@ -39,8 +36,77 @@ export async function findSnapshot(
     location: SnapshotLocation,
     name: string,
 ): Promise<SnapshotRef> {
+    if (name !== "latest") return readSnapshot(store, location, name);
+    const catalogue = await listSnapshots(store, location);
+    const clusters = groupByCluster(catalogue.good);
+    if (clusters.length <= 1) return selectLatest(catalogue, clusters[0], location);
+    throw severalClustersError(
+        clusters,
+        "Name the snapshot that you want: `portcullis snapshot list` shows all. A cluster that has taken a lost one's place does not have its data.",
+    );
+}
+
+/**
+ * Finds a snapshot to verify or to drill. Here "latest" is the newest one of the cluster that is being saved today.
+ * @throws SnapshotRefused, StoreFailed
+ */
+export async function findSnapshotToCheck(
+    store: ObjectStore,
+    location: SnapshotLocation,
+    name: string,
+    warn: (text: string) => void,
+): Promise<SnapshotRef> {
+    if (name !== "latest") return readSnapshot(store, location, name);
+    const catalogue = await listSnapshots(store, location);
+    const { cluster, notice } = findCurrentCluster(groupByCluster(catalogue.good), location.savedBy);
+    if (notice !== undefined) warn(notice);
+    return selectLatest(catalogue, cluster, location);
+}
+
+/** Throws if the newest snapshot is damaged, or if times and names disagree. */
+function selectLatest(
+    catalogue: Catalogue,
+    cluster: Cluster | undefined,
+    { cluster: folder, savedBy }: SnapshotLocation,
+): SnapshotRef {
+    requireNoNewerDamage(catalogue, cluster);
+    const [newest] = [...(cluster?.snapshots ?? [])].sort(newestFirst);
+    const [newestByName] = [...(cluster?.snapshots ?? [])].sort(newestNameFirst);
+    if (newest === undefined || newestByName === undefined) {
+        throw new SnapshotRefused(
+            `The bucket has no good snapshot of ${folder}${savedBy === undefined ? "" : ` that ${savedBy} saved`}.`,
+            "Check bucket, prefix and cluster, which is the name of the snapshots' folder. If Vault is running, you can save a snapshot now: `portcullis snapshot save` takes the same options, plus the options for its Vault role.",
+        );
+    }
+    // Of two saves that overlap, the one that began first may end last.
+    const hasOverlapped =
+        newestByName.savedAt <= newest.lastModified &&
+        newest.lastModified.getTime() - newest.savedAt.getTime() <= LONGEST_SAVE_MS;
+    if (newest === newestByName || hasOverlapped)
+        return { key: newestByName.key, manifest: newestByName.manifest };
+    throw new SnapshotRefused(
+        `Cannot tell which snapshot is the latest: ${newest.id} was written to the bucket last, but ${newestByName.id} has the later name.`,
+        "Give the name of the snapshot that you want. Copying or restoring an object changes its time. If no object was copied or restored, find out who writes to the bucket.",
+    );
+}
+
+/** @throws SnapshotRefused if a damaged snapshot is newer than all of the cluster's, and may be one of them */
+export function requireNoNewerDamage({ damaged }: Catalogue, cluster: Cluster | undefined): void {
+    const newer = damaged.find(
+        ({ savedAt, manifest }) =>
+            cluster === undefined ||
+            (savedAt >= cluster.newest.savedAt &&
+                (manifest === undefined || manifest.clusterId === cluster.clusterId)),
+    );
+    if (newer !== undefined) throw snapshotChangedError(newer.id);
+}
+
+async function readSnapshot(
+    store: ObjectStore,
+    location: SnapshotLocation,
+    id: string,
+): Promise<SnapshotRef> {
     validateLocation(location);
-    const id = name === "latest" ? await findLatestId(store, location) : name;
     if (parseSnapshotId(id) === undefined) {
         throw new SnapshotRefused(
             `Invalid snapshot name ${JSON.stringify(id.slice(0, 80))}.`,
@@ -118,28 +184,6 @@ export async function* verifyChunks(
     }
     if (pendingChunk === undefined || hash.digest("hex") !== expected.sha256) throw mismatchError();
     yield pendingChunk;
-}
-
-/** Finds the newest snapshot. Throws if it was overwritten with an empty object, or if times and names disagree. */
-async function findLatestId(store: ObjectStore, location: SnapshotLocation): Promise<string> {
-    const { good: completeSnapshots, emptied } = await listSnapshots(store, location);
-    const [newest] = completeSnapshots;
-    const newerEmptiedSnapshot = emptied.find(
-        ({ savedAt }) => newest === undefined || savedAt >= newest.savedAt,
-    );
-    if (newerEmptiedSnapshot !== undefined) throw snapshotChangedError(newerEmptiedSnapshot.id);
-    const newestByName = findNewestByName(completeSnapshots);
-    if (newest !== undefined && newestByName !== undefined) {
-        if (newest.id === newestByName.id) return newest.id;
-        throw new SnapshotRefused(
-            `Cannot tell which snapshot is the latest: ${newest.id} was written to the bucket last, but ${newestByName.id} has the later name.`,
-            "Give the name of the snapshot that you want. Copying or restoring an object changes its time. If no object was copied or restored, find out who writes to the bucket.",
-        );
-    }
-    throw new SnapshotRefused(
-        `The bucket has no good snapshot of ${location.cluster}.`,
-        "Check bucket, prefix and cluster, which is the name of the snapshots' folder. If Vault is running, you can save a snapshot now: `portcullis snapshot save` takes the same options, plus the options for its Vault role.",
-    );
 }
 
 function snapshotChangedError(id: string, cause?: unknown): SnapshotRefused {

@@ -1,13 +1,20 @@
 /** Checks the age of a VaultBackup's newest snapshot, copy and drill (test restore) against their schedules. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import type { SnapshotLocation } from "../../../../provider/vault/snapshot/names";
-import { findNewestByName, type StoredSnapshot } from "../../../../workloads/vault/snapshot-jobs/catalogue";
-import { readReceipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
-import { listSnapshots } from "../../../../workloads/vault/snapshot-jobs/verify";
+import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import {
+    getSavedTime,
+    listSnapshots,
+    type Catalogue,
+} from "../../../../workloads/vault/snapshot-jobs/catalogue";
+import {
+    findCurrentCluster,
+    groupByCluster,
+    type CurrentCluster,
+} from "../../../../workloads/vault/snapshot-jobs/clusters";
+import { requireNoNewerDamage } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { formatAge } from "../../../shared/terminal/report";
 import { withStore } from "../../../vault/snapshot/run";
 import { connectToAws } from "../aws/api";
@@ -50,17 +57,17 @@ const jobSchema = z
     });
 type Job = z.output<typeof jobSchema>;
 
-interface Backup {
-    readonly store: ObjectStore;
-    readonly location: SnapshotLocation;
+interface Jobs {
     readonly saveJob: Job;
     readonly copyJob: Job | undefined;
     readonly drillJob: Job | undefined;
 }
 
+type Check = (jobs: Jobs, current: CurrentCluster, now: Date) => Verdict;
+
 export function listSnapshotProbes(resources: readonly ExportedResource[]): readonly Probe[] {
     return listComponents(resources, "VaultBackup").flatMap(({ name, children }) => {
-        const createProbe = (topic: LiveTopic, subject: string, check: typeof checkNewest): Probe => ({
+        const createProbe = (topic: LiveTopic, subject: string, check: Check): Probe => ({
             component: name,
             topic,
             subject,
@@ -73,16 +80,16 @@ export function listSnapshotProbes(resources: readonly ExportedResource[]): read
                 const override = process.env.PORTCULLIS_SNAPSHOT_S3_ENDPOINT ?? "";
                 const s3Endpoint = override === "" && hasAccessKey ? getSetting("S3_ENDPOINT") : override;
                 const bucket = findBucket(topic, jobs);
-                return withStore({ ...location, ...bucket, ...(s3Endpoint && { s3Endpoint }) }, (store) =>
-                    check({ ...jobs, store, location }, context.now),
-                );
+                const flags = { ...location, ...bucket, ...(s3Endpoint && { s3Endpoint }) };
+                const catalogue = await withStore(flags, (store) => listSnapshots(store, location));
+                return judgeFolder(catalogue, jobs, check, context.now);
             },
         });
         const hasCopy = children.some((child) => child.name === `${name}-copy-job`);
         return [
             createProbe("snapshot", "the snapshots", checkNewest),
             ...(hasCopy ? [createProbe("copy", "the copy of the snapshots", checkCopy)] : []),
-            createProbe("restore", "the last drill", checkLastDrill),
+            createProbe("restore", "the last drill", checkDrills),
         ];
     });
 }
@@ -97,8 +104,6 @@ function requireStoreCredentials(endpoint: string): void {
         remedy: "Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, to a key that can read the bucket.",
     });
 }
-
-type Jobs = Omit<Backup, "store" | "location">;
 
 /** Returns the bucket that a topic is about. A drill leaves its receipt in the bucket that it restores from. */
 function findBucket(topic: LiveTopic, { saveJob, copyJob, drillJob }: Jobs) {
@@ -117,27 +122,46 @@ function findJobs(children: readonly ExportedResource[]): Jobs {
     throw new PortcullisError({ code: "InvalidInput", problem, remedy: "Finish a `pulumi up`." });
 }
 
-async function checkNewest({ store, location, saveJob }: Backup, now: Date): Promise<Verdict> {
-    const newest = findNewestByName((await listSnapshots(store, location)).good);
-    const remedy = `Run the save job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
-    if (newest === undefined) return { state: "attention", text: "The bucket has no snapshot.", remedy };
-    const savedAt = getSavedAt(newest);
-    const ageMs = now.getTime() - savedAt.getTime();
-    const text = `The newest snapshot, ${newest.id}, was saved ${formatAge(ageMs)} ago.`;
-    const at = savedAt.toISOString();
+const JOB_PAGE = `"Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}`;
+
+/** Runs a check on the backup's own cluster, whatever else the folder has. */
+function judgeFolder(catalogue: Catalogue, jobs: Jobs, check: Check, now: Date): Verdict {
+    try {
+        const savedBy = jobs.saveJob.getSetting("SAVED_BY");
+        const current = findCurrentCluster(
+            groupByCluster(catalogue.good),
+            savedBy === "" ? undefined : savedBy,
+        );
+        requireNoNewerDamage(catalogue, current.cluster);
+        return check(jobs, current, now);
+    } catch (error) {
+        if (!(error instanceof SnapshotRefused)) throw error;
+        const remedy = `Deploy the stack with this release, and run its jobs: see ${JOB_PAGE}.`;
+        return { state: "attention", text: error.problem, remedy };
+    }
+}
+
+function checkNewest({ saveJob }: Jobs, { cluster, notice }: CurrentCluster, now: Date): Verdict {
+    const remedy = `Run the save job, and read its log: see ${JOB_PAGE}.`;
+    if (cluster === undefined)
+        return { state: "attention", text: "The bucket has no snapshot of this backup.", remedy };
+    const savedAt = getSavedTime(cluster.newest);
+    const ageMs = now.getTime() - savedAt;
+    const saved = `The newest snapshot, ${cluster.newest.id}, was saved ${formatAge(ageMs)} ago.`;
+    const text = notice === undefined ? saved : `${saved} ${notice}`;
+    const at = new Date(savedAt).toISOString();
     if (ageMs <= saveJob.maxAgeMs) return { state: "ok", text, at };
     return { state: "attention", text: `${text} ${describeMissedRun(saveJob)}`, remedy, at };
 }
 
 /** Checks the copy by its own contents, without the first bucket. */
-async function checkCopy({ store, location, saveJob, copyJob }: Backup, now: Date): Promise<Verdict> {
-    const newest = findNewestByName((await listSnapshots(store, location)).good);
-    const remedy = `If the first bucket has a newer snapshot, run the copy job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
-    if (newest === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
-    const savedAt = getSavedAt(newest);
-    const ageMs = now.getTime() - savedAt.getTime();
-    const text = `The newest snapshot in the copy, ${newest.id}, was saved ${formatAge(ageMs)} ago.`;
-    const at = savedAt.toISOString();
+function checkCopy({ saveJob, copyJob }: Jobs, { cluster }: CurrentCluster, now: Date): Verdict {
+    const remedy = `If the first bucket has a newer snapshot, run the copy job, and read its log: see ${JOB_PAGE}.`;
+    if (cluster === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
+    const savedAt = getSavedTime(cluster.newest);
+    const ageMs = now.getTime() - savedAt;
+    const text = `The newest snapshot in the copy, ${cluster.newest.id}, was saved ${formatAge(ageMs)} ago.`;
+    const at = new Date(savedAt).toISOString();
     if (ageMs <= saveJob.maxAgeMs + (copyJob?.maxAgeMs ?? 0)) return { state: "ok", text, at };
     return {
         state: "attention",
@@ -147,33 +171,40 @@ async function checkCopy({ store, location, saveJob, copyJob }: Backup, now: Dat
     };
 }
 
-/** Copying an old snapshot renews its modification time, and a wrong clock puts a later time into its name. */
-function getSavedAt({ savedAt, lastModified }: StoredSnapshot): Date {
-    return new Date(Math.min(savedAt.getTime(), lastModified.getTime()));
-}
-
-async function checkLastDrill({ store, location, saveJob, drillJob }: Backup, now: Date): Promise<Verdict> {
-    const receipt = await readReceipt(store, location);
+/** Is content if a snapshot in the bucket has passed its drill, and no newer one has failed. */
+function checkDrills({ saveJob, drillJob }: Jobs, { cluster }: CurrentCluster, now: Date): Verdict {
     const withoutJob = saveJob.hasAccessKey
         ? `With an auto-unseal, run \`portcullis snapshot drill\`. With a Shamir seal, restore to a spare server, which is not recorded. See "Without a drill" in ${locatePage("docs/operate/snapshots.md")}.`
         : "Run `portcullis snapshot drill`, or give VaultBackup a `drill`.";
     const remedy =
-        drillJob === undefined
-            ? withoutJob
-            : `Run the drill job, and read its log: see "Run each job once" in ${locatePage("docs/start/snapshot-jobs.md")}.`;
-    if (receipt === undefined)
-        return { state: "unknown", text: "No drill (test restore) is recorded in the bucket.", remedy };
+        drillJob === undefined ? withoutJob : `Run the drill job, and read its log: see ${JOB_PAGE}.`;
+    // A drill that passed says nothing about an archive that was written again since.
+    const drills = (cluster?.snapshots ?? []).flatMap(({ id, drill, lastModified }) =>
+        drill === undefined || (drill.result === "passed" && drill.lastModified < lastModified)
+            ? []
+            : [{ ...drill, id }],
+    );
+    const [newest] = drills;
+    if (newest === undefined)
+        return {
+            state: "unknown",
+            text: "No drill (test restore) is recorded for a snapshot in the bucket.",
+            remedy,
+        };
     const getAgeMs = (time: string): number => now.getTime() - Date.parse(time);
-    const lastPassed = receipt.result === "passed" ? receipt : receipt.lastPassed;
-    const restored = lastPassed && {
-        text: `The snapshot ${lastPassed.snapshot} was restored in a drill ${formatAge(getAgeMs(lastPassed.at))} ago.`,
-        at: lastPassed.at,
+    const passed = drills.find(({ result }) => result === "passed");
+    const restored = passed && {
+        text: `The snapshot ${passed.id} was restored in a drill ${formatAge(getAgeMs(passed.at))} ago.`,
+        at: passed.at,
     };
-    if (receipt.result === "failed" || restored === undefined) {
-        const failure = `The drill of ${receipt.snapshot} failed ${formatAge(getAgeMs(receipt.at))} ago.`;
+    if (newest !== passed || restored === undefined) {
+        const failure =
+            newest.result === "failed"
+                ? `The drill of ${newest.id} failed ${formatAge(getAgeMs(newest.at))} ago.`
+                : `The receipt of the drill of ${newest.id} is damaged, or was written by a newer release.`;
         return { state: "attention", ...restored, text: `${failure} ${restored?.text ?? ""}`, remedy };
     }
-    if (drillJob === undefined || getAgeMs(receipt.at) <= drillJob.maxAgeMs)
+    if (drillJob === undefined || getAgeMs(newest.at) <= drillJob.maxAgeMs)
         return { state: "ok", ...restored };
     return {
         state: "attention",

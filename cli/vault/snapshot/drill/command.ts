@@ -4,14 +4,14 @@
  * value written to Vault before the save) and an inventory (mounts, auth methods, policies and issuers).
  */
 import { drillSnapshot, type DrillEvent, type DrillResult } from "./drill";
-import { findSnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
+import { findSnapshotToCheck, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { writeReceipt, type Receipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
 import { DrillFailed } from "./failed";
 import { readNodeOptions, isIsolated } from "./settings";
 import { createMetricsReporter } from "../metrics";
 import { formatSize, type Reporter } from "../../../shared/terminal/report";
-import { runSnapshotAction, withStore, type ActionResult } from "../run";
+import { runSnapshotAction, warnThrough, withStore, type ActionResult } from "../run";
 import { readVaultLogin, readVaultNamespace, toSnapshotLocation, type DrillFlags } from "../settings";
 
 /** The signals with which a terminal, a user or Kubernetes stops a job. */
@@ -34,7 +34,7 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
         const started = performance.now();
         return withStore(flags, async (store) => {
             const location = toSnapshotLocation(flags);
-            const snapshot = await findSnapshot(store, location, snapshotName);
+            const snapshot = await findSnapshotToCheck(store, location, snapshotName, warnThrough(report));
             const leaveReceipt = async (outcome: Receipt["result"]): Promise<void> => {
                 const receipt = {
                     snapshot: snapshot.manifest.id,
@@ -63,7 +63,7 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
             });
             const durationMs = Math.round(performance.now() - started);
             await leaveReceipt("passed");
-            await reportMetrics(report, { bytes: snapshot.manifest.size, durationMs });
+            await reportMetrics(report, snapshot.manifest, durationMs);
             return formatResult(snapshot, result, durationMs);
         });
     });

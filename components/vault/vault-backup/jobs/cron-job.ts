@@ -191,6 +191,7 @@ function bucketEnvironment(settings: JobSettings): Readonly<Record<string, strin
     return {
         PORTCULLIS_SNAPSHOT_BUCKET: settings.bucketName,
         PORTCULLIS_SNAPSHOT_CLUSTER: settings.clusterName,
+        PORTCULLIS_SNAPSHOT_SAVED_BY: settings.savedBy,
         ...(settings.prefix !== "" && { PORTCULLIS_SNAPSHOT_PREFIX: settings.prefix }),
         PORTCULLIS_SNAPSHOT_REGION: region,
         AWS_REGION: region,

@@ -46,7 +46,7 @@ export async function refuseRetainedCopy(
     const bucket = await valueIfKnown(pulumi.output(copy.bucketName));
     if (bucket === undefined || (await hasBucket(readChildren, "copy-bucket", bucket))) return;
     const remedy =
-        "If no other stack manages it, set adopt: true for one update; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
+        "If no other stack manages it, set adopt: true for one update, with its folder as clusterName; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
     const policy = await findRetainedPolicy(bucket, () =>
         aws("s3/getBucketPolicy").getBucketPolicy({ bucket, region: copy.region }, { parent }),
     );

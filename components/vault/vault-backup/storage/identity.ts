@@ -146,7 +146,7 @@ function buildRolePolicy(
         case "save":
             return buildWriterPolicy(location, kmsKeyArn);
         case "prune":
-            return buildRetentionPolicy(location);
+            return buildRetentionPolicy(location, kmsKeyArn);
         case "restore":
         case "copy":
             if (copy === undefined) return buildRestorePolicy(location, kmsKeyArn);

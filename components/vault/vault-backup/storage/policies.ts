@@ -1,5 +1,5 @@
 /** Builds the policy documents for VaultBackup's bucket, its KMS key and its IAM roles. */
-import { RECEIPT_FILE } from "../../../../provider/vault/snapshot/names";
+import { RECEIPT_EXTENSION } from "../../../../provider/vault/snapshot/names";
 import {
     accountPrincipal,
     keyAdminStatement,
@@ -110,20 +110,27 @@ export function buildWriterPolicy(location: BackupLocation, kmsKeyArn: string): 
     ]);
 }
 
-/** Lets the prune job list and delete snapshots. It cannot delete object versions, so deletions can be undone. */
-export function buildRetentionPolicy(location: BackupLocation): PolicyDocument {
-    return policyDocument([allowListing(location), allowDeletion(location)]);
+/**
+ * Lets the prune job list and delete snapshots, and read their manifests and receipts, but no archive. It cannot delete
+ * object versions, so deletions can be undone.
+ */
+export function buildRetentionPolicy(location: BackupLocation, kmsKeyArn: string): PolicyDocument {
+    return policyDocument([...allowReading(location, kmsKeyArn, "*.json"), allowDeletion(location)]);
 }
 
 /** Lets the restore role list and read snapshots, but not write them. */
 export function buildRestorePolicy(location: BackupLocation, kmsKeyArn: string): PolicyDocument {
-    return policyDocument([
+    return policyDocument(allowReading(location, kmsKeyArn, "*"));
+}
+
+function allowReading(location: BackupLocation, kmsKeyArn: string, pattern: string): readonly Statement[] {
+    return [
         allowListing(location),
         {
             Sid: "ReadSnapshots",
             Effect: "Allow",
             Action: ["s3:GetObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}*`],
+            Resource: [`${bucketArn(location)}/${location.folder}${pattern}`],
         },
         {
             Sid: "DecryptThem",
@@ -132,12 +139,12 @@ export function buildRestorePolicy(location: BackupLocation, kmsKeyArn: string):
             Resource: [kmsKeyArn],
             Condition: viaS3Condition(location),
         },
-    ]);
+    ];
 }
 
 /**
  * Lets the drill (test restore) job read snapshots and use the cluster's seal key. Together, these give access to
- * everything that Vault stored. The only object that it can write is its receipt.
+ * everything that Vault stored. It can write only receipts.
  */
 export function buildDrillPolicy(
     location: BackupLocation,
@@ -151,7 +158,7 @@ export function buildDrillPolicy(
             Sid: "WriteTheReceipt",
             Effect: "Allow",
             Action: ["s3:PutObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}${RECEIPT_FILE}`],
+            Resource: [`${bucketArn(location)}/${location.folder}*${RECEIPT_EXTENSION}`],
         },
         {
             Sid: "EncryptIt",

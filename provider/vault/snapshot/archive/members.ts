@@ -24,6 +24,8 @@ export interface SnapshotMeta {
     readonly index: number;
     /** The Raft term of that entry. */
     readonly term: number;
+    /** The cluster's Raft nodes, each as `<id>@<address>`. */
+    readonly nodes: readonly string[];
     readonly formatVersion: number;
     /** The size of `state.bin` in bytes. */
     readonly stateSize: number;
@@ -43,6 +45,9 @@ const metaSchema = z.object({
     Index: z.int().positive(),
     Term: z.int().positive(),
     Size: z.int().nonnegative(),
+    Configuration: z
+        .object({ Servers: z.array(z.object({ ID: z.string(), Address: z.string() })).nullish() })
+        .nullish(),
 });
 
 export function isMemberName(name: string): name is MemberName {
@@ -79,8 +84,9 @@ export function validateMembers(members: ReadonlyMap<MemberName, Member>): Snaps
 function parseMeta(content: Buffer): Omit<SnapshotMeta, "sealedSums"> {
     const parsed = metaSchema.safeParse(tryParseJson(content.toString("utf8")));
     if (!parsed.success) throw invalidArchiveError("The archive's meta.json is not from a Raft snapshot.");
-    const { Version, Index, Term, Size } = parsed.data;
-    return { formatVersion: Version, index: Index, term: Term, stateSize: Size };
+    const { Version, Index, Term, Size, Configuration } = parsed.data;
+    const nodes = (Configuration?.Servers ?? []).map(({ ID, Address }) => `${ID}@${Address}`);
+    return { formatVersion: Version, index: Index, term: Term, nodes, stateSize: Size };
 }
 
 /** Parses lines of `<digest>  <name>`. Requires exactly one line each for meta.json and state.bin. */

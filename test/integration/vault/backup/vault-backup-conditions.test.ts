@@ -119,7 +119,7 @@ describe("the bucket and the key of VaultBackup", function () {
 
     it("let the role that drills write its receipt with the bucket's key, and no other object", async () => {
         const identityPolicy = buildDrillPolicy(PLACE, KEY, OTHER_KEY);
-        const receipt = OBJECT.replace("x.snap", "last-drill.json");
+        const receipt = OBJECT.replace("x.snap", "x.snap.drill.json");
         const encrypt = { principal: ROLE, action: "kms:GenerateDataKey", resource: KEY, identityPolicy };
         const resourcePolicy = buildBackupKeyPolicy(PLACE);
         assert.deepEqual(

@@ -12,7 +12,7 @@ import {
     buildWriterPolicy,
 } from "../../../../components/vault/vault-backup/storage/policies";
 import { openS3 } from "../../../../provider/shared/bucket/s3";
-import { readReceipt, type Receipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
+import { listSnapshots, type Drill } from "../../../../workloads/vault/snapshot-jobs/catalogue";
 import { withEnvironment } from "../../../support/shared/environment";
 import { enforcePolicies, findMoto } from "../../../../tools/services/aws/moto";
 import { createKey, REGION } from "../../../../tools/services/aws/moto-calls";
@@ -88,7 +88,7 @@ describe("the roles of VaultBackup, enforced", function () {
         const policies: Readonly<Record<Duty, PolicyDocument>> = {
             copy: onTheBucket(buildCopyPolicy(original, copy), COPY.bucketName),
             save: buildWriterPolicy(place, found.kmsKeyId),
-            prune: onTheBucket(buildRetentionPolicy(place), found.bucket),
+            prune: onTheBucket(buildRetentionPolicy(place, found.kmsKeyId), found.bucket),
             restore: buildRestorePolicy(place, found.kmsKeyId),
             drill: buildDrillPolicy(place, found.kmsKeyId, sealKey),
         };
@@ -160,13 +160,16 @@ describe("the roles of VaultBackup, enforced", function () {
         assert.match(problem, new RegExp(`${call}.*AccessDenied`, "s"));
     }
 
-    const readStoredReceipt = async (): Promise<Receipt | undefined> =>
+    const readStoredReceipt = async (): Promise<Drill | undefined> =>
         withEnvironment(environmentOf("restore"), async () => {
             assert(ground);
             const store = await openS3({ bucket: ground.bucket, region: REGION, endpoint: ground.moto.url });
-            return readReceipt(store, { prefix: "vault/", cluster: "main" }).finally(() => {
-                store.close();
-            });
+            const catalogue = await listSnapshots(store, { prefix: "vault/", cluster: "main" }).finally(
+                () => {
+                    store.close();
+                },
+            );
+            return catalogue.good.find(({ id }) => id === drills.saved.manifest.id)?.drill;
         });
 
     const good = async (): Promise<number> => {
@@ -228,10 +231,9 @@ describe("the roles of VaultBackup, enforced", function () {
         ]);
         assert.deepEqual([passed.code, unrecorded.code], [0, 0], passed.err + unrecorded.err);
         assert.doesNotMatch(passed.err, /warning/);
-        assert.match(unrecorded.err, /"warning".*result was not written.*last-drill\.json.*AccessDenied/);
+        assert.match(unrecorded.err, /"warning".*result was not written.*snap\.drill\.json.*AccessDenied/);
         const first = await readStoredReceipt();
-        const snapshot = drills.saved.manifest.id;
-        assert.deepEqual(first, { version: 1, snapshot, at: first?.at, result: "passed" });
+        assert.equal(first?.result, "passed");
 
         // A wrong setting says nothing about the snapshot, but a restored server that refuses the login does.
         const drillWith = (setting: Record<string, string>) =>
@@ -239,16 +241,10 @@ describe("the roles of VaultBackup, enforced", function () {
         assert.equal((await drillWith({ PORTCULLIS_SNAPSHOT_SERVER: "/nonexistent/bao" })).code, 1);
         assert.deepEqual(await readStoredReceipt(), first);
         drills.refused(await drillWith({ PORTCULLIS_SNAPSHOT_AUTH_MOUNT: "missing" }), /cannot sign in/);
-        const second = await readStoredReceipt();
-        assert.deepEqual(second, {
-            ...first,
-            at: second?.at,
-            result: "failed",
-            lastPassed: { snapshot, at: first.at },
-        });
+        assert.equal((await readStoredReceipt())?.result, "failed");
 
         const { out } = await as("restore", ["list"]);
-        assert.doesNotMatch(out, /last-drill/);
+        assert.doesNotMatch(out, /drill\.json/);
         assert.equal((await as("restore", ["verify"])).code, 0);
     });
 
@@ -345,11 +341,11 @@ describe("the roles of VaultBackup, enforced", function () {
         );
     });
 
-    it("the one that prunes lists and deletes, and can neither read nor write", async () => {
+    it("the one that prunes lists and deletes, and can neither read an archive nor write", async () => {
         denied(await as("prune", ["verify"]), "GetObject");
         denied(await as("prune", ["save"]), "CreateMultipartUpload");
         assert.equal(await good(), 3);
-        const { code, out, err } = await as("prune", ["prune", "--keep-last", "2"]);
+        const { code, out, err } = await as("prune", ["prune", "--keep-last", "1"]);
         assert.equal(code, 0, err);
         assert.equal((JSON.parse(out) as { deleted: unknown[] }).deleted.length, 1);
         assert.equal(await good(), 2);

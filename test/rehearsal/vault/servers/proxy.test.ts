@@ -54,7 +54,10 @@ describe("Vault behind a proxy", function () {
                 (line) => line.startsWith(`PUT ${at.s3.url}/${at.bucket}/`) && line.includes("partNumber"),
             ),
         );
-        assert.equal(requests.at(-1), `PUT ${metrics}/metrics/job/portcullis-snapshot-save/cluster/main`);
+        assert.equal(
+            requests.at(-1)?.split("/source@")[0],
+            `PUT ${metrics}/metrics/job/portcullis-snapshot-save/cluster/main`,
+        );
 
         const restoring = await run(["restore", "latest", "--confirm", "main"], {
             VAULT_TOKEN: at.rootToken,

@@ -62,7 +62,11 @@ describe("what a Pushgateway is told of snapshots", function () {
             const { size } = resultSchema.parse(JSON.parse(ran.out)).manifest;
             const [only, ...more] = told;
             assert.deepEqual(more, []);
-            assert.equal(only?.call, `PUT /metrics/job/portcullis-snapshot-${command}/cluster/main`);
+            const source = Buffer.from(at.gate.url).toString("base64url");
+            assert.equal(
+                only?.call,
+                `PUT /metrics/job/portcullis-snapshot-${command}/cluster/main/source@base64/${source}`,
+            );
             const values = new Map(
                 only.text
                     .split("\n")

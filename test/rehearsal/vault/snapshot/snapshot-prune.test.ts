@@ -5,9 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, it } from "mocha";
 import { z } from "zod";
-import { formatSnapshotId } from "../../../../provider/vault/snapshot/names";
+import { formatSnapshotId, parseSnapshotId } from "../../../../provider/vault/snapshot/names";
 import { findMoto, startMoto, type RunningMoto } from "../../../../tools/services/aws/moto";
 import { CREDENTIALS } from "../../../../tools/services/aws/moto-calls";
+import { buildManifest } from "../../../support/vault/snapshot/manifests";
 import { InterceptingProxy } from "../../../support/vault/proxy";
 import { createBucket, objectKeys, s3Call } from "../../../support/vault/snapshot/s3-calls";
 import {
@@ -30,6 +31,12 @@ describe("snapshots of a bucket", function () {
     let s3: InterceptingProxy;
     let program: SnapshotProgram;
     const put = (key: string): Promise<string> => s3Call(moto.url, "PUT", `/${BUCKET}/${key}`, "x");
+    const putSnapshot = async (id: string): Promise<void> => {
+        const { savedAt = new Date(0), index = 0 } = parseSnapshotId(id) ?? {};
+        await put(`vault/main/${id}.snap`);
+        const manifest = Buffer.from(JSON.stringify(buildManifest("main", savedAt, index)));
+        await s3Call(moto.url, "PUT", `/${BUCKET}/vault/main/${id}.snap.json`, manifest);
+    };
     const run = (...args: readonly string[]): Promise<SnapshotRun> =>
         program.run(args, {
             ...CREDENTIALS,
@@ -66,15 +73,11 @@ describe("snapshots of a bucket", function () {
             const id = formatSnapshotId(new Date(Date.UTC(2026, 0, 1) + index * 3_600_000), 999_900 + index);
             ids.push(id);
         }
-        await inTurns(ids.slice(0, 200), async (id) => {
-            await put(`vault/main/${id}.snap`);
-            await put(`vault/main/${id}.snap.json`);
-        });
+        await inTurns(ids.slice(0, 200), putSnapshot);
         // A bucket's clock counts seconds.
         for (const id of ids.slice(200)) {
             if (ids.indexOf(id) % 10 === 0) await new Promise((resolve) => setTimeout(resolve, 1_100));
-            await put(`vault/main/${id}.snap`);
-            await put(`vault/main/${id}.snap.json`);
+            await putSnapshot(id);
         }
     });
     afterEach(() => {

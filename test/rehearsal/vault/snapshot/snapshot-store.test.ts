@@ -93,7 +93,10 @@ describe("snapshots on SeaweedFS", () => {
             bao.environment,
         );
         assert.match(err, /has a Shamir seal.*--force-shamir/);
-        assert.equal(await store.getText("main/last-drill.json"), undefined);
+        assert.deepEqual(
+            (await store.list("main/")).filter(({ key }) => key.includes("drill")),
+            [],
+        );
     });
 
     it("are not listed with a wrong key", async () => {

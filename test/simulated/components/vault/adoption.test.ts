@@ -133,6 +133,7 @@ describe("VaultBackup", () => {
             "backup",
             backup(tls.authorities, {
                 bucketName: "example-backup",
+                clusterName: "main",
                 auth: APP_ROLE,
                 drill: DRILL,
                 copyTo,

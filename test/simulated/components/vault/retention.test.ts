@@ -28,7 +28,7 @@ const declareBackup = (changes: Partial<VaultBackupArgs>, opts?: pulumi.Componen
     const copyTo = { region: "eu-central-1" };
     new VaultBackup(
         "backup",
-        backup(tls.authorities, { copyTo, deletionProtection: false, ...changes }),
+        backup(tls.authorities, { copyTo, clusterName: "main", deletionProtection: false, ...changes }),
         opts,
     );
 };

@@ -77,8 +77,11 @@ const parseWith = (changes: object) => parseBackup("backup", backup(ANY_CA, chan
 // The cast is safe: the tests that use this give no outputs.
 const unwrap = <Value>(value: Value) => value as pulumi.Unwrap<Value>;
 
-export const resolveSettings = (changes: object = {}) =>
-    unwrap(resolveBackupSettings("backup", parseWith(changes)));
+export function resolveSettings(changes: object = {}) {
+    const args = parseWith(changes);
+    const folder = { clusterName: args.clusterName ?? "backup", savedBy: "backup-project-stack" };
+    return unwrap(resolveBackupSettings("backup", args, folder));
+}
 
 export const parseLogin = (auth: object) => unwrap(parseWith({ auth }).auth);
 

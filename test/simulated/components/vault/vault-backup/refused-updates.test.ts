@@ -33,7 +33,6 @@ test("the copy's bucket cannot move to another region, and nothing changes", asy
 });
 
 test.each([
-    ["Snapshots would go to another folder", declare({ objectName: "backup" }, "renamed")],
     ["would refuse the login", declare({ clusterName: "backup" }, "renamed")],
     [
         "auth.appRole.secretName: This Secret belongs",

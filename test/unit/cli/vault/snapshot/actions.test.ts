@@ -50,7 +50,9 @@ test("copy refuses its source as the target, which it would prune", async () => 
 
 test("copy prunes only the target", async () => {
     s3.answer({
-        "GET second/": s3.script["GET backup/"],
+        ...Object.fromEntries(
+            Object.entries(s3.script).map(([call, answer]) => [call.replace(" backup/", " second/"), answer]),
+        ),
         "POST second/": Buffer.from("<DeleteResult></DeleteResult>"),
     });
     await runAction(() => copy({ ...buildFlags(), toBucket: "second", keepLast: 2 }));

@@ -45,6 +45,9 @@ test("each command of each cluster has a group of its own, below the folder give
     expect(buildMetricsUrl("http://gateway:9091", "verify", "a/b").href).toBe(
         "http://gateway:9091/metrics/job/portcullis-snapshot-verify/cluster/a%2Fb",
     );
+    expect(buildMetricsUrl("http://gateway:9091", "save", "main", "https://vault").href).toBe(
+        `http://gateway:9091/${group}/source@base64/aHR0cHM6Ly92YXVsdA`,
+    );
 });
 
 test.each([

@@ -176,7 +176,7 @@ describe("VaultBackup", () => {
             ...["s3:AbortMultipartUpload", "s3:PutObject"],
             ...["kms:Decrypt", "kms:GenerateDataKey"],
         ]);
-        expect(actions("prune")).toEqual(["s3:ListBucket", "s3:DeleteObject"]);
+        expect(actions("prune")).toEqual(["s3:ListBucket", "s3:GetObject", "kms:Decrypt", "s3:DeleteObject"]);
         expect(actions("restore")).toEqual(["s3:ListBucket", "s3:GetObject", "kms:Decrypt"]);
         expect(inputsOf(found, "backup-save-policy").policy).toContain(
             '"arn:aws:s3:::example-vault-backup/vault/main/*"',

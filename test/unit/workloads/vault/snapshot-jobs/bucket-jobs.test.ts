@@ -2,7 +2,6 @@
 import { beforeEach, describe, expect, test } from "@jest/globals";
 import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
-import { readReceipt } from "../../../../../workloads/vault/snapshot-jobs/receipt";
 import {
     findSnapshot,
     verifySnapshot,
@@ -55,7 +54,14 @@ describe("pruning", () => {
 
 describe("copying", () => {
     const copyTo = (target: MemoryStore) =>
-        copySnapshots({ source: store, target, location: LOCATION, keepLast: 2, onCopied: () => undefined });
+        copySnapshots({
+            source: store,
+            target,
+            location: LOCATION,
+            keepLast: 2,
+            onCopied: () => undefined,
+            warn: () => undefined,
+        });
 
     test("leaves out a changed snapshot, copies the others, and fails", async () => {
         const target = new MemoryStore();
@@ -71,6 +77,11 @@ describe("copying", () => {
         expect(target.objects.has(`${newer.key}.json`)).toBe(false);
     });
 
+    test("fails if the newest snapshot was cut short", async () => {
+        store.objects.set(newer.key, archive.subarray(1));
+        await expect(copyTo(new MemoryStore())).rejects.toThrow("does not match its manifest");
+    });
+
     test("fails if there is nothing to copy", async () => {
         store.objects.clear();
         await expect(copyTo(new MemoryStore())).rejects.toThrow("no good snapshot");
@@ -83,7 +94,12 @@ test.each<[string, string, () => unknown]>([
     ["latest", "no good snapshot", () => (store = new MemoryStore())],
     ["latest", "was changed", () => store.objects.set(newer.key, Buffer.of())],
     ["latest", "Cannot tell which", () => store.addSnapshot(archive, 1)],
-    ["latest", "belongs to another snapshot", () => store.addSnapshot(archive, 4, { cluster: "other" })],
+    ["latest", "was changed", () => store.addSnapshot(archive, 4, { cluster: "other" })],
+    [
+        "20260104T000000Z-42",
+        "belongs to another snapshot",
+        () => store.addSnapshot(archive, 4, { cluster: "other" }),
+    ],
 ])("the snapshot %s is refused: %s", async (name, reason, arrange) => {
     arrange();
     await expect(findSnapshot(store, LOCATION, name)).rejects.toThrow(reason);
@@ -97,8 +113,3 @@ test.each([{ sha256: "0".repeat(64) }, { index: 43 }, { term: 4 }, { size: 9_999
         );
     },
 );
-
-test("a damaged receipt does not count as a drill", async () => {
-    await store.put("vault/last-drill.json", '{"result":"passed"}');
-    await expect(readReceipt(store, LOCATION)).rejects.toThrow("is damaged");
-});

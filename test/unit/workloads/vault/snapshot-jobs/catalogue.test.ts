@@ -3,11 +3,11 @@ import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import {
     buildCatalogue,
-    findNewestByName,
-    selectForPruning,
+    type ReadObject,
     type Catalogue,
 } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
-import type { StoredObject } from "../../../../../provider/shared/bucket/store";
+import { selectForPruning } from "../../../../../workloads/vault/snapshot-jobs/prune";
+import { buildManifest } from "../../../../support/vault/snapshot/manifests";
 import {
     validateLocation,
     manifestKey,
@@ -82,11 +82,12 @@ const buckets = fc
         { selector: ({ savedAt, index }) => formatSnapshotId(savedAt, index), maxLength: 40 },
     )
     .map((made) =>
-        made.flatMap(({ savedAt, index, modified, kind }): StoredObject[] => {
+        made.flatMap(({ savedAt, index, modified, kind }): ReadObject[] => {
             const id = formatSnapshotId(savedAt, index);
             const object = (key: string) => ({ key, size: 1, lastModified: new Date(modified * 1_000) });
             const snapshot = object(snapshotKey(PLACE, id));
-            const manifest = object(manifestKey(PLACE, id));
+            const text = JSON.stringify(buildManifest("main", savedAt, index));
+            const manifest = { ...object(manifestKey(PLACE, id)), text };
             if (kind === "good") return [manifest, snapshot];
             if (kind === "incomplete") return [snapshot];
             return kind === "orphan" ? [manifest] : [object(`vault/main/${id}`), object(`other/${id}.snap`)];
@@ -94,18 +95,23 @@ const buckets = fc
     );
 
 /** A good snapshot, saved and written to the bucket in those seconds. */
-function snapshotAt(saved: number, modified: number): readonly [StoredObject, StoredObject] {
+function snapshotAt(saved: number, modified: number): readonly [ReadObject, ReadObject] {
     const id = formatSnapshotId(new Date(saved * 1_000), saved);
     const lastModified = new Date(modified * 1_000);
     const [manifest, snapshot] = [manifestKey(PLACE, id), snapshotKey(PLACE, id)];
     return [
-        { key: manifest, size: 1, lastModified },
+        {
+            key: manifest,
+            size: 1,
+            lastModified,
+            text: JSON.stringify(buildManifest("main", new Date(saved * 1_000), saved)),
+        },
         { key: snapshot, size: 1, lastModified },
     ];
 }
 
 describe("retention", () => {
-    const parts = (objects: readonly StoredObject[], keepLast: number) => {
+    const parts = (objects: readonly ReadObject[], keepLast: number) => {
         const catalogue: Catalogue = buildCatalogue(objects, PLACE);
         return { catalogue, pruning: selectForPruning(catalogue, keepLast) };
     };
@@ -126,7 +132,7 @@ describe("retention", () => {
                 if (agree) expect(pruning.keep).toHaveLength(newest.length);
                 for (const { lastModified } of pruning.drop)
                     expect(+lastModified).toBeLessThanOrEqual(oldestKept);
-                const deleted = pruning.drop.flatMap((each) => [each.key, each.manifestKey]);
+                const deleted = pruning.drop.flatMap((each) => [each.key, manifestKey(PLACE, each.id)]);
                 for (const key of catalogue.incomplete) expect(deleted).not.toContain(key);
                 for (const { key } of [...deleted.map((each) => ({ key: each })), ...pruning.orphans])
                     expect(parseSnapshotKey(PLACE, key)).toBeDefined();
@@ -156,27 +162,26 @@ describe("retention", () => {
 
     test("keeps the newest by name too where a copy gave all of them new times", () => {
         const objects = [snapshotAt(1, 3), snapshotAt(2, 2), snapshotAt(3, 1)].flat();
-        const { catalogue, pruning } = parts(objects, 1);
+        const { pruning } = parts(objects, 1);
         expect(pruning.keep.map(({ index }) => index)).toEqual([1, 3]);
         expect(pruning.drop.map(({ index }) => index)).toEqual([2]);
-        expect(findNewestByName(catalogue.good)?.index).toBe(3);
     });
 
     test("counts nothing as good that is empty", () => {
         const [manifest, snapshot] = snapshotAt(1, 1);
         for (const objects of [
-            [{ ...manifest, size: 0 }, snapshot],
+            [{ ...manifest, size: 0, text: "" }, snapshot],
             [manifest, { ...snapshot, size: 0 }],
         ]) {
-            const { good, incomplete, emptied } = buildCatalogue(objects, PLACE);
-            expect([good, incomplete, emptied.map(({ index }) => index)]).toEqual([[], [], [1]]);
+            const { good, incomplete, damaged } = buildCatalogue(objects, PLACE);
+            expect([good, incomplete, damaged.map(({ index }) => index)]).toEqual([[], [], [1]]);
         }
     });
 
     test("is the same whatever the order of the list", () => {
         fc.assert(
             fc.property(buckets, fc.integer({ min: 1, max: 10 }), (objects, keepLast) => {
-                const keys = (list: readonly StoredObject[]): readonly string[] =>
+                const keys = (list: readonly ReadObject[]): readonly string[] =>
                     parts(list, keepLast).pruning.drop.map(({ key }) => key);
                 expect(keys([...objects].reverse())).toEqual(keys(objects));
             }),
@@ -184,6 +189,6 @@ describe("retention", () => {
     });
 
     test.each([0, -1, 1.5, Number.NaN])("never keeps %p", (keepLast) => {
-        expect(() => parts([], keepLast)).toThrow(RangeError);
+        expect(() => parts([], keepLast)).toThrow("must always be kept");
     });
 });

@@ -2,6 +2,7 @@
 import { expect, test } from "@jest/globals";
 import type { StoredSnapshot } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
 import { selectForCopying } from "../../../../../workloads/vault/snapshot-jobs/copy";
+import { buildManifest } from "../../../../support/vault/snapshot/manifests";
 
 const toTime = (letter: string) => new Date(letter.charCodeAt(0) * 1_000);
 
@@ -9,7 +10,8 @@ const toTime = (letter: string) => new Date(letter.charCodeAt(0) * 1_000);
 const toSnapshots = (ids: string, written: Record<string, string> = {}): StoredSnapshot[] =>
     ids.split("").map((id) => {
         const times = { savedAt: toTime(id), lastModified: toTime(written[id] ?? id) };
-        return { id, key: id, manifestKey: id, index: 1, size: 1, ...times };
+        const manifest = buildManifest("main", times.savedAt, 1);
+        return { id, key: id, index: 1, size: 1, ...times, manifest, drill: undefined };
     });
 
 test.each([

@@ -43,6 +43,7 @@ test("each of its flags has its variable", () => {
             ["--prefix", "PORTCULLIS_SNAPSHOT_PREFIX", false],
             ["--region", "PORTCULLIS_SNAPSHOT_REGION", false],
             ["--s3-endpoint", "PORTCULLIS_SNAPSHOT_S3_ENDPOINT", false],
+            ["--saved-by", "PORTCULLIS_SNAPSHOT_SAVED_BY", false],
             ["--json", undefined, false],
             ["--push-metrics", "PORTCULLIS_SNAPSHOT_PUSH_METRICS", false],
             ["--server", "PORTCULLIS_SNAPSHOT_SERVER", true],

@@ -93,6 +93,7 @@ describe("the job", () => {
                 env: Object.entries({
                     PORTCULLIS_SNAPSHOT_BUCKET: "example-vault-backup",
                     PORTCULLIS_SNAPSHOT_CLUSTER: "main",
+                    PORTCULLIS_SNAPSHOT_SAVED_BY: "backup-project-stack",
                     PORTCULLIS_SNAPSHOT_PREFIX: "vault/",
                     PORTCULLIS_SNAPSHOT_REGION: "eu-west-3",
                     AWS_REGION: "eu-west-3",

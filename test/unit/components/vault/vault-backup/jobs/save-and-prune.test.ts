@@ -118,6 +118,7 @@ describe("jobs", () => {
                     env: env({
                         PORTCULLIS_SNAPSHOT_BUCKET: "example-vault-backup",
                         PORTCULLIS_SNAPSHOT_CLUSTER: "main",
+                        PORTCULLIS_SNAPSHOT_SAVED_BY: "backup-project-stack",
                         PORTCULLIS_SNAPSHOT_PREFIX: "vault/",
                         PORTCULLIS_SNAPSHOT_REGION: "eu-west-3",
                         ...AWS,
@@ -173,6 +174,7 @@ describe("jobs", () => {
                     env: env({
                         PORTCULLIS_SNAPSHOT_BUCKET: "example-vault-backup",
                         PORTCULLIS_SNAPSHOT_CLUSTER: "backup",
+                        PORTCULLIS_SNAPSHOT_SAVED_BY: "backup-project-stack",
                         PORTCULLIS_SNAPSHOT_REGION: "eu-west-3",
                         ...AWS,
                         PORTCULLIS_SNAPSHOT_KEEP_LAST: "30",

@@ -48,8 +48,21 @@ describe("roles", () => {
     });
 
     test("the one that prunes lists and deletes, and no versions", () => {
-        expect(buildRetentionPolicy(PLACE).Statement).toEqual([
+        expect(buildRetentionPolicy(PLACE, KEY).Statement).toEqual([
             LISTING,
+            {
+                Sid: "ReadSnapshots",
+                Effect: "Allow",
+                Action: ["s3:GetObject"],
+                Resource: OBJECTS.map((objects) => `${objects}.json`),
+            },
+            {
+                Sid: "DecryptThem",
+                Effect: "Allow",
+                Action: ["kms:Decrypt"],
+                Resource: [KEY],
+                Condition: THROUGH_S3,
+            },
             { Sid: "DeleteSnapshots", Effect: "Allow", Action: ["s3:DeleteObject"], Resource: OBJECTS },
         ]);
     });
@@ -68,7 +81,7 @@ describe("roles", () => {
                 Sid: "WriteTheReceipt",
                 Effect: "Allow",
                 Action: ["s3:PutObject"],
-                Resource: OBJECTS.map((objects) => objects.replace("*", "last-drill.json")),
+                Resource: OBJECTS.map((objects) => objects.replace("*", "*.snap.drill.json")),
             },
             {
                 Sid: "EncryptIt",

@@ -29,6 +29,7 @@ test("a real server's archive is whole, and says its index and its sizes", async
     await expect(checkArchive(inChunks(REAL))).resolves.toEqual({
         index: 32,
         term: 3,
+        nodes: ["single@127.0.0.1:38669"],
         formatVersion: 1,
         stateSize: 12_642,
         sealKey: "test",
@@ -50,6 +51,7 @@ test("whatever its chunks and its data, a whole archive is taken", async () => {
                 expect(facts).toEqual({
                     index,
                     term: 3,
+                    nodes: [],
                     formatVersion: 1,
                     stateSize: state.length,
                     sealedSums: btoa("sealed"),

@@ -1,0 +1,48 @@
+/** Chooses the snapshots' folder, and the name under which the jobs save. Two stacks get different ones (docs/adr/0010). */
+import { createHash } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import { mayGoWithoutState, WITHOUT_STATE } from "../../../provider/engine/engine-names";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { invalidArgsError } from "../../../provider/shared/invalid-args";
+import { MAX_CLUSTER_NAME_LENGTH } from "../../../provider/vault/snapshot/names";
+import type { DeployedContext } from "../../shared/labels";
+import type { ParsedBackupArgs } from "./schema";
+
+export interface BackupFolder {
+    readonly clusterName: string;
+    readonly savedBy: string;
+}
+
+const DIGEST_LENGTH = 8;
+
+/** A deployed backup keeps both names, also if its stack or the component is renamed. */
+export async function chooseFolder(
+    { kind, name, guard, readChildren }: DeployedContext,
+    { clusterName, adopt }: ParsedBackupArgs,
+): Promise<BackupFolder> {
+    const own = buildDefaultName(name);
+    const children = await readChildren();
+    const jobs = canonicalJson(
+        children.flatMap(({ type, outputs }) => (type.endsWith(":CronJob") ? [outputs.spec ?? {}] : [])),
+    );
+    const readDeployed = (variable: string): string | undefined =>
+        new RegExp(`"name":"PORTCULLIS_SNAPSHOT_${variable}","value":"([^"]+)"`).exec(jobs)?.[1];
+    const chosen = clusterName ?? readDeployed("CLUSTER");
+    const isStateIgnored = children.length === 0 && mayGoWithoutState();
+    if (chosen === undefined && (isStateIgnored || adopt === true)) {
+        const reason = `With ${isStateIgnored ? WITHOUT_STATE : "adopt"}, the folder of the existing snapshots is not known, and the jobs could not read them from another. Set \`clusterName\` to the folder that they are in, as \`aws s3 ls\` shows it for their bucket, without prefix and slash.`;
+        await guard(() =>
+            Promise.reject(invalidArgsError(kind, name, [{ property: "clusterName", reason }])),
+        );
+    }
+    return { clusterName: chosen ?? own, savedBy: readDeployed("SAVED_BY") ?? own };
+}
+
+/** Returns `<component>-<project>-<stack>`. If that is no valid folder, a digest stands for what had to go. */
+function buildDefaultName(name: string): string {
+    const full = `${name}-${pulumi.getProject()}-${pulumi.getStack()}`;
+    const valid = full.replace(/[^\w.-]|^[_.-]+/g, "");
+    if (valid === full && full.length <= MAX_CLUSTER_NAME_LENGTH) return full;
+    const digest = createHash("sha256").update(full).digest("hex").slice(0, DIGEST_LENGTH);
+    return `${valid.slice(0, MAX_CLUSTER_NAME_LENGTH - DIGEST_LENGTH)}${digest}`;
+}

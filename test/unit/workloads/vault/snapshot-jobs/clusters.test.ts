@@ -1,0 +1,197 @@
+/** Tests that nothing done for one cluster prunes, hides or stands in for another's snapshots in the same folder. */
+import { describe, expect, test } from "@jest/globals";
+import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
+import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
+import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vault/snapshot-jobs/verify";
+import { buildArchive, LOCATION, MemoryStore } from "../../../provider/vault/snapshot/fixture";
+import { fillFolder, idOf, listDays, PROD, recordDrill, STAGING } from "./folder";
+
+/** Capitals are saved by a VaultBackup. */
+const ORIGINS = {
+    p: PROD,
+    s: STAGING,
+    P: { ...PROD, savedBy: "prod" },
+    S: { ...STAGING, savedBy: "staging" },
+    // A new cluster in production's place.
+    n: { ...PROD, clusterId: "new" },
+    N: { ...PROD, clusterId: "new", savedBy: "prod" },
+    // Staging, restored from production's snapshot. The second has production's names in another Kubernetes cluster.
+    c: { ...STAGING, clusterId: "prod" },
+    C: { ...PROD, savedBy: "staging" },
+    // Production through a tunnel, and with new nodes.
+    t: { ...PROD, address: "https://127.0.0.1:8200" },
+    u: { ...PROD, nodes: ["p3"] },
+    // As release 0.6.0 and earlier saved them.
+    o: { clusterId: "prod" },
+    z: { clusterId: "staging" },
+};
+const fill = (history: string) => fillFolder(history, ORIGINS);
+
+async function copy(source: MemoryStore, target: MemoryStore, keepLast: number): Promise<string[]> {
+    const warnings: string[] = [];
+    const warn = (text: string) => void warnings.push(text);
+    await copySnapshots({ source, target, location: LOCATION, keepLast, onCopied: () => undefined, warn });
+    await pruneSnapshots(target, LOCATION, keepLast);
+    return warnings;
+}
+
+describe("prune", () => {
+    test.each<[string, string, string | undefined, number[]]>([
+        ["the newest of each cluster", "pspsps", undefined, [5, 6]],
+        ["all of a cluster whose saves have stopped", "ppsss", undefined, [1, 2, 5]],
+        ["all of a replaced cluster", "ppnn", undefined, [1, 2, 4]],
+        ["all of a cluster that was replaced for a while", "PNNP", "prod", [2, 3, 4]],
+        ["all of another backup", "PSPSPS", "staging", [1, 3, 5, 6]],
+        ["all of other backups before its first save", "PPP", "staging", [1, 2, 3]],
+        ["the original's, beside a cluster that was restored from it", "ppcc", undefined, [1, 2, 4]],
+        ["the original's, even at the same address", "PCPC", "staging", [1, 3, 4]],
+        ["the newest of each cluster in old manifests", "ozoz", undefined, [3, 4]],
+        ["another cluster's old manifests, but not its own", "oozzS", "staging", [1, 2, 5]],
+        ["only the newest of one cluster, however it was saved", "optuP", undefined, [5]],
+    ])("keeps %s", async (_title, history, savedBy, days) => {
+        const store = await fill(history);
+        await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
+        expect(await listDays(store)).toEqual(days);
+    });
+
+    test("does not split a cluster in two, of which one would stay for ever", async () => {
+        const store = await fill("pptu");
+        await pruneSnapshots(store, LOCATION, 2);
+        expect(await listDays(store)).toEqual([2, 3, 4]);
+        store.addSnapshot(await buildArchive(), 5, ORIGINS.u);
+        await pruneSnapshots(store, LOCATION, 2);
+        expect(await listDays(store)).toEqual([4, 5]);
+    });
+
+    test.each<[string, Record<number, "passed" | "failed">, number[]]>([
+        ["the last that passed", { 1: "passed", 2: "passed" }, [2, 5]],
+        ["the last that passed, and a later failure", { 1: "passed", 2: "failed", 3: "failed" }, [1, 3, 5]],
+        ["the last that has not failed", { 4: "failed", 5: "failed" }, [3, 5]],
+        ["no failure before the last that passed", { 2: "failed", 5: "passed" }, [5]],
+    ])("keeps %s", async (_title, drills, days) => {
+        const store = await fill("ppppp");
+        for (const [day, result] of Object.entries(drills)) await recordDrill(store, Number(day), result);
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual(days);
+        const ids = days.map(idOf);
+        expect([...store.objects.keys()].filter((key) => !ids.some((id) => key.includes(id)))).toEqual([]);
+    });
+
+    test("keeps the last that passed of each cluster, also by the folder's receipt", async () => {
+        const store = await fill("pspsps");
+        const receipt = { version: 1, snapshot: idOf(1), at: "2026-01-02T00:00:00.000Z", result: "passed" };
+        await store.put("vault/last-drill.json", JSON.stringify(receipt));
+        await recordDrill(store, 4, "passed");
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([1, 4, 5, 6]);
+    });
+
+    test("does not count a damaged snapshot, and leaves it", async () => {
+        const store = await fill("ppp");
+        await store.put(`vault/${idOf(3)}.snap.json`, "{}");
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([2]);
+        expect(store.objects.has(`vault/${idOf(3)}.snap`)).toBe(true);
+    });
+
+    test("deletes nothing if a receipt cannot be fetched", async () => {
+        const store = await fill("pp");
+        await recordDrill(store, 1, "passed");
+        const { getText } = store;
+        store.getText = (key) => (key.includes("drill") ? Promise.reject(new Error("denied")) : getText(key));
+        await expect(pruneSnapshots(store, LOCATION, 1)).rejects.toThrow("denied");
+        expect(store.objects.size).toBe(5);
+    });
+});
+
+describe("latest", () => {
+    test.each(["ps", "pn", "PN", "pc", "PC", "oz"])("is refused for a restore after %s", async (history) => {
+        const store = await fill(history);
+        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
+            new RegExp(`${idOf(2)} of the cluster .*; ${idOf(1)} of the cluster prod`),
+        );
+        expect((await findSnapshot(store, LOCATION, idOf(1))).manifest.clusterId).toBe("prod");
+    });
+
+    test.each(["opt", "Ptp", "puP", "tup"])("is the one cluster's newest after %s", async (history) => {
+        expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
+    });
+
+    test("is the later of two overlapping saves, although the earlier one ended last", async () => {
+        const store = new MemoryStore();
+        // This bucket's clock starts on the first of February.
+        const { manifest } = store.addSnapshot(await buildArchive(), 32, PROD);
+        const savedAt = "2026-01-31T23:59:00.000Z";
+        store.addSnapshot(await buildArchive(), 31, { ...PROD, id: "20260131T235900Z-42", savedAt });
+        expect((await findSnapshot(store, LOCATION, "latest")).manifest).toEqual(manifest);
+    });
+
+    const findToCheck = async (store: MemoryStore, savedBy?: string) => {
+        const warnings: string[] = [];
+        const warn = (text: string) => void warnings.push(text);
+        const { manifest } = await findSnapshotToCheck(store, { ...LOCATION, savedBy }, "latest", warn);
+        return [manifest.id, warnings.length];
+    };
+
+    test.each<[string, string | undefined, number, number]>([
+        ["PSS", "prod", 1, 0],
+        ["PCC", "prod", 1, 0],
+        ["oSS", "prod", 1, 0],
+        ["PPN", "prod", 3, 1],
+        ["ppn", undefined, 3, 1],
+        ["oon", undefined, 3, 1],
+        ["pnp", undefined, 3, 1],
+    ])("to check after %s, for %s, is that of day %d", async (history, savedBy, day, warnings) => {
+        expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
+    });
+
+    test.each(["ps", "pc", "PC", "oz", "pnpn"])("to check is refused after %s", async (history) => {
+        await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
+    });
+
+    test("to check is never another backup's", async () => {
+        await expect(findToCheck(await fill("SS"), "prod")).rejects.toThrow("that prod saved");
+    });
+
+    test("is not hidden by another cluster's damaged snapshot", async () => {
+        const store = await fill("PSS");
+        store.objects.set(`vault/${idOf(3)}.snap`, Buffer.of());
+        expect(await findToCheck(store, "prod")).toEqual([idOf(1), 0]);
+        await expect(findToCheck(store, "staging")).rejects.toThrow("was changed");
+    });
+});
+
+describe("the copy", () => {
+    test("gets and keeps each cluster's newest", async () => {
+        const target = new MemoryStore();
+        await copy(await fill("ppss"), target, 1);
+        expect(await listDays(target)).toEqual([2, 4]);
+        await copy(await fill("ppssss"), target, 1);
+        expect(await listDays(target)).toEqual([2, 6]);
+    });
+
+    test("gets a snapshot that is older than another cluster's copy", async () => {
+        const [source, target] = [await fill("ps"), await fill("ps")];
+        await target.delete([`vault/${idOf(1)}.snap`, `vault/${idOf(1)}.snap.json`]);
+        await copy(source, target, 1);
+        expect(await listDays(target)).toEqual([1, 2]);
+    });
+
+    test("keeps the last snapshot that passed a drill in the first bucket", async () => {
+        const [source, target] = [await fill("p"), new MemoryStore()];
+        await copy(source, target, 1);
+        await recordDrill(source, 1, "passed");
+        for (const day of [2, 3]) {
+            source.addSnapshot(await buildArchive(), day, PROD);
+            await copy(source, target, 1);
+        }
+        expect(await listDays(target)).toEqual([1, 3]);
+    });
+
+    test("only warns of a replaced cluster's changed snapshot", async () => {
+        const [source, target] = [await fill("pn"), new MemoryStore()];
+        source.objects.set(`vault/${idOf(1)}.snap`, Buffer.alloc((await buildArchive()).length));
+        expect(await copy(source, target, 1)).toEqual([expect.stringContaining(idOf(1))]);
+        expect(await listDays(target)).toEqual([2]);
+    });
+});

@@ -1,0 +1,126 @@
+/** Tells apart the clusters that have saved snapshots to one folder, and finds the one that a command is for (docs/adr/0010). */
+import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
+import type { Manifest } from "../../../provider/vault/snapshot/manifest";
+import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
+
+export interface Cluster {
+    readonly clusterId: string;
+    /** The name of the backup that saves it, if that has one. */
+    readonly savedBy: string | undefined;
+    /** The addresses from which it was saved. */
+    readonly addresses: ReadonlySet<string>;
+    /** Its snapshots, the last saved first. */
+    readonly snapshots: readonly StoredSnapshot[];
+    readonly newest: StoredSnapshot;
+}
+
+interface Group {
+    readonly clusterId: string;
+    savedBy: string | undefined;
+    /** The addresses and Raft nodes in its manifests. */
+    readonly places: Set<string>;
+    snapshots: StoredSnapshot[];
+}
+
+/**
+ * Groups snapshots by cluster, and returns first the one that saved last. The id is not enough, because a server that
+ * is restored from another's snapshot takes its id. So the names of their backups decide, or else a common address or
+ * node. The manifests of releases up to 0.6.0 have only the id.
+ */
+export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly Cluster[] {
+    const groups = new Set<Group>();
+    for (const snapshot of [...snapshots].sort(lastSavedFirst).reverse()) {
+        const { clusterId, savedBy, address, nodes = [] } = snapshot.manifest;
+        const places = new Set(address === undefined ? nodes : [address, ...nodes]);
+        let joined: Group = { clusterId, savedBy, places, snapshots: [snapshot] };
+        for (const group of groups) {
+            if (!isSameCluster(group, joined)) continue;
+            groups.delete(joined);
+            group.savedBy ??= joined.savedBy;
+            group.snapshots = group.snapshots.concat(joined.snapshots);
+            for (const place of joined.places) group.places.add(place);
+            joined = group;
+        }
+        groups.add(joined);
+    }
+    return [...groups].flatMap(toCluster).sort((a, b) => lastSavedFirst(a.newest, b.newest));
+}
+
+function isSameCluster(a: Group, b: Group): boolean {
+    if (a.clusterId !== b.clusterId) return false;
+    if (a.savedBy !== undefined && b.savedBy !== undefined) return a.savedBy === b.savedBy;
+    return a.places.size === 0 || b.places.size === 0 || [...b.places].some((place) => a.places.has(place));
+}
+
+function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[] {
+    const [newest] = snapshots.sort(lastSavedFirst);
+    const addresses = new Set(snapshots.flatMap(({ manifest }) => manifest.address ?? []));
+    return newest === undefined ? [] : [{ clusterId, savedBy, addresses, snapshots, newest }];
+}
+
+/** Returns the clusters that a backup has saved. Before its first save, those are the ones that no other has saved. */
+function listCandidates(clusters: readonly Cluster[], savedBy: string | undefined): readonly Cluster[] {
+    if (savedBy === undefined) return clusters;
+    const own = clusters.filter((cluster) => cluster.savedBy === savedBy);
+    return own.length > 0 ? own : clusters.filter((cluster) => cluster.savedBy === undefined);
+}
+
+/** Returns whether `later` is saved by the backup that saved `earlier`, or else at its address and not by turns. */
+function hasReplaced(later: Cluster, earlier: Cluster): boolean {
+    if (lastSavedFirst(later.newest, earlier.newest) >= 0) return false;
+    if (later.savedBy !== undefined && earlier.savedBy !== undefined)
+        return later.savedBy === earlier.savedBy;
+    const first = earlier.snapshots.at(-1) ?? earlier.newest;
+    const isBetween = (snapshot: StoredSnapshot): boolean =>
+        lastSavedFirst(snapshot, first) < 0 && lastSavedFirst(earlier.newest, snapshot) < 0;
+    const isAtItsAddress = (address: string): boolean =>
+        earlier.addresses.size === 0 || earlier.addresses.has(address);
+    return [...later.addresses].some(isAtItsAddress) && !later.snapshots.some(isBetween);
+}
+
+/** Returns the clusters that are still being saved. One that has saved nothing since another's oldest snapshot is not. */
+export function listActiveClusters(clusters: readonly Cluster[], savedBy: string | undefined): Cluster[] {
+    const candidates = listCandidates(clusters, savedBy);
+    const hasOutlasted = (later: Cluster, earlier: Cluster): boolean =>
+        hasReplaced(later, earlier) ||
+        later.snapshots.every((snapshot) => lastSavedFirst(snapshot, earlier.newest) < 0);
+    return candidates.filter((cluster) => !candidates.some((other) => hasOutlasted(other, cluster)));
+}
+
+export interface CurrentCluster {
+    /** Undefined if the backup has no snapshot. */
+    readonly cluster: Cluster | undefined;
+    /** A sentence that names the clusters whose place it has taken, if there are any. */
+    readonly notice: string | undefined;
+}
+
+/** Finds the cluster that checks are about. @throws SnapshotRefused if several may be in use */
+export function findCurrentCluster(
+    clusters: readonly Cluster[],
+    savedBy: string | undefined,
+): CurrentCluster {
+    const candidates = listCandidates(clusters, savedBy);
+    const [cluster, ...earlier] = candidates;
+    if (earlier.some((each) => !candidates.some((other) => hasReplaced(other, each)))) {
+        throw severalClustersError(
+            candidates,
+            "Name a snapshot. Scheduled jobs can give `save` and their other commands a --saved-by name that is only theirs, as VaultBackup does from its next save on.",
+        );
+    }
+    const notice = `This cluster has taken the place of another, whose snapshots are kept but not checked: ${describeClusters(earlier)}.`;
+    return { cluster, notice: earlier.length === 0 ? undefined : notice };
+}
+
+export function severalClustersError(clusters: readonly Cluster[], remedy: string): SnapshotRefused {
+    const problem = `The folder has snapshots of ${clusters.length} clusters, and each has a latest one: ${describeClusters(clusters)}.`;
+    return new SnapshotRefused(problem, remedy);
+}
+
+function describeClusters(clusters: readonly Cluster[]): string {
+    return clusters.map(({ newest }) => `${newest.id} of ${describeOrigin(newest.manifest)}`).join("; ");
+}
+
+export function describeOrigin({ clusterId, address, savedBy }: Manifest): string {
+    const [at, by] = [address && ` at ${address}`, savedBy && `, saved by ${savedBy}`];
+    return `the cluster ${clusterId}${at ?? ""}${by ?? ""}`;
+}
