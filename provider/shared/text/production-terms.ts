@@ -4,7 +4,7 @@
 const PART_ARGUMENTS = {
     authority: "allowOutage inUse revocation",
     cluster:
-        "adoptKeyArn audit clusterName egressCidrs enableSsm image instanceTypes permissionsBoundary seal sealUsers subnets telemetry upgrades volumeKeyArn",
+        "adoptKeyArn assumeReachable audit clusterName egressCidrs enableSsm image instanceTypes permissionsBoundary seal sealUsers subnets telemetry upgrades volumeKeyArn",
     initialization: "recoveryThreshold secretsManager shareGeneration",
     issuer: "allowBareDomains allowClientAuth allowWildcards authMount certManager drill enableAuthMount generation keepOnDestroy keepSigned leafLifetime mount role snapshot workloads",
     access: "groups oidc workloads",

@@ -34,8 +34,8 @@ const CODE_INPUTS: Readonly<Record<string, readonly string[]>> = {
 /** An update of these only changes the state. */
 const STATE_TYPES = /^pulumi:providers:|:AccessRecord$/;
 
-/** Today's package replaces the Vault nodes of every release, which changes these resources. */
-const NODE_RESOURCES = /:(LaunchTemplate|Group|NodeRelease)::vault-|:SecretVersion::vault-service-version$/;
+/** Today's package replaces the Vault nodes of every release, and changes how they are drained. */
+const NODE_RESOURCES = /::vault-(template|group|release|api|role-policy|service-version)$/;
 
 const resourceSchema = z.object({
     urn: z.string(),

@@ -34,8 +34,8 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 31 resources, and the stack. */
-const WHOLE = 33;
+/** The component, its 33 resources, and the stack. */
+const WHOLE = 35;
 /** Those of them that are not AWS's: the component, its anchor and three records, the stack, the check of the TLS files, and the release. */
 const OURS = 8;
 
@@ -143,7 +143,8 @@ describe("VaultCluster on the real engine", function () {
         // The connection is closed a second after the run.
         await sleep(1_500);
         await logLate();
-        assert.match(printedBy(await stack.preview()), /the audit log stays on each node/);
+        const shorter = program({ audit: { retention: "30d" } });
+        assert.match(printedBy(await stack.preview({ program: shorter })), /`audit\.retention` is shorter/);
     });
 
     describe("who reaches the API", () => {
@@ -327,7 +328,7 @@ describe("VaultCluster on the real engine", function () {
             assert.match(message, /example-vault-group.*protect/s);
         });
 
-        it("lets go of them where the program says so: instances first, and never the key", async () => {
+        it("lets go of them where the program says so: instances first, and never the key or the audit log", async () => {
             const free = program({ deletionProtection: false });
             await stack.up({ program: free });
             const from = record().length;
@@ -335,8 +336,8 @@ describe("VaultCluster on the real engine", function () {
             const deleted = record()
                 .slice(from)
                 .map(({ urn }) => urn.slice(urn.lastIndexOf("::") + 2));
-            assert.equal(deleted.length, WHOLE - OURS - 1);
-            assert.ok(!deleted.includes(`${CLUSTER}-key`));
+            assert.equal(deleted.length, WHOLE - OURS - 2);
+            assert.ok(!deleted.includes(`${CLUSTER}-key`) && !deleted.includes(`${CLUSTER}-audit`));
             assert.deepEqual(deleted.slice(0, 2).sort(), [`${CLUSTER}-join`, `${CLUSTER}-leave`]);
             assert.equal(deleted[2], `${CLUSTER}-group`);
         });

@@ -63,7 +63,8 @@ describe("the nodes' way out, on the real AWS provider", function () {
         const NatGatewayId = await call("CreateNatGateway", { SubnetId: open.id }, "natGatewayId");
         await routeSubnet(lost.id, { NatGatewayId });
         await call("DeleteNatGateway", { NatGatewayId });
-        const text = toldBy(await stack.preview());
+        assert.match((await failureOf(stack.preview())).message, /could not reach CloudWatch Logs/);
+        const text = toldBy(await stack.preview({ program: program({ audit: { enabled: false } }) }));
         assert.match(text, new RegExp(`from ${open.id}: the default route leads to an internet gateway`));
         assert.match(text, new RegExp(`from ${lost.id}: the default route is a blackhole`));
         assert.doesNotMatch(text, new RegExp(`from ${healthy.id}|not checked, because|outside the VPC`));

@@ -34,6 +34,10 @@ const INTENDED: readonly IntendedDifference[] = [
         replacesNodes: true,
     },
     {
+        path: /vault-api inputs deregistrationDelay$|vault-role-policy inputs policy json Statement [04] Action$/,
+        reason: "A leaving node is drained for longer, and its agent watches and starts that.",
+    },
+    {
         path: /:NodeRelease \S+ inputs settings audit$/,
         reason: 'The audit log of a cluster in mode "ha" outlives its nodes.',
     },

@@ -109,7 +109,7 @@ async function resolveRetention(
     if (typeof deployed !== "number" || (deployed !== 0 && deployed <= days)) return days;
     if (retention === undefined) return deployed;
     warn(
-        `VaultCluster: audit.retention is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
+        `VaultCluster: \`audit.retention\` is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
         parent,
     );
     return days;

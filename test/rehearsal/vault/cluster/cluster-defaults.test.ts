@@ -43,7 +43,7 @@ import { carryOutRefreshes, type MockRefreshes } from "../../../support/vault/cl
 
 const ALLOW_ALL = { Version: "2012-10-17", Statement: [{ Effect: "Allow", Action: "*", Resource: "*" }] };
 const EVIDENCE = {
-    audit: { retention: "400d" },
+    audit: { retention: "731d" },
     alarms: { topicArn: "arn:aws:sns:eu-west-3:123456789012:ops" },
 };
 
@@ -178,6 +178,8 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
             product: "vault",
             binary: locateBinary("old"),
             ui: true,
+            volumeSize: 8,
+            audit: { enabled: false },
             seal: { replicaRegions: ["eu-central-1"] },
             serverName: SERVER_NAME,
             clients: { cidrs: ["10.1.0.0/16"] },
@@ -199,6 +201,14 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         assert.equal(lastForm("CreateRole").PermissionsBoundary, output("permissionsBoundary"));
         const types = Object.entries(lastForm("CreateAutoScalingGroup")).filter(([key]) =>
             key.endsWith(".InstanceType"),
+        );
+        const template = lastForm("CreateLaunchTemplate");
+        assert.deepEqual(
+            ["DeviceName", "Ebs.Encrypted", "Ebs.VolumeSize"].map(
+                (key) => template[`LaunchTemplateData.BlockDeviceMapping.1.${key}`],
+            ),
+            ["/dev/sda1", "true", "15"],
+            "the root volume has the size of moto's images",
         );
         assert.ok(types.length >= 3 && types.length <= 10, `${types.length} types`);
         assert.ok((await readRecords()).includes(output("balancer")));
@@ -273,8 +283,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         );
     });
 
-    it("warns without an audit log, and previews that adding one replaces the nodes", async () => {
-        assert.match(toldBy(created), /the audit log stays on each node/);
+    it("previews that sending the audit log replaces the nodes", async () => {
         assert.match(toldBy(await stack.preview({ program: program(EVIDENCE) })), /will be replaced.*audit/);
     });
 
@@ -291,7 +300,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     });
 
     it("has the audit log and the alarms of both regions after that upgrade", async () => {
-        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 400 }]);
+        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 731 }]);
         const rules = aws.calls.filter(({ action }) => action === "PutRule").map(({ region }) => region);
         assert.deepEqual(rules.sort(), ["eu-central-1", "eu-west-3", "eu-west-3"]);
         assert.deepEqual(changesOf(await stack.preview()), {});
@@ -305,7 +314,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         };
         const declare = (adopt: boolean) => () => {
             const providers = [new Provider("own", { region: "eu-west-3" })];
-            const cluster = new VaultCluster(CLUSTER, { ...args, ...given, adopt }, { providers });
+            const cluster = new VaultCluster(CLUSTER, { ...args, ...given, audit: {}, adopt }, { providers });
             return Promise.resolve({ release: cluster.nodeRelease, logGroup: cluster.auditLogGroupName });
         };
         const [instances, count, from] = [await refreshes.instances(), refreshes.count(), aws.calls.length];
@@ -320,7 +329,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         assert.deepEqual(new Set(keys), new Set([`${CLUSTER}-key`, `${CLUSTER}-key-eu-central-1`]));
         assert.ok(!aws.calls.slice(from).some(({ action }) => action === "CreateSecret"));
         assert.equal(outputs.logGroup?.value, logGroupName);
-        assert.equal((await listLogGroups(aws)).length, 1);
+        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 731 }]);
         assert.deepEqual(changesOf(await second.preview({ program: declare(false) })), {});
     });
 
@@ -340,7 +349,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     });
 
     it("moves to the image that the preview named, and says when that one is gone", async () => {
-        args = { ...args, audit: undefined, alarms: undefined };
+        args = { ...args, audit: { enabled: false }, alarms: undefined };
         const count = refreshes.count();
         await stack.up({ program: program({ image: { ubuntu: "26.04", serial: "20261210" } }, ownRecord) });
         assert.equal(lastForm("CreateLaunchTemplateVersion")["LaunchTemplateData.ImageId"], newerImageId);
@@ -350,6 +359,6 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
     });
 
     it("has kept the log group, which left the program with that move", async () => {
-        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 400 }]);
+        assert.deepEqual(await listLogGroups(aws), [{ logGroupName, retentionInDays: 731 }]);
     });
 });

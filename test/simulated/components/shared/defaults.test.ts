@@ -98,6 +98,7 @@ function listVariants(all: ReturnType<typeof programs>): ReturnType<typeof progr
             { ...all.VaultBackup?.[1], auth, drill: { ...DRILL, auth }, copyTo: { region: "eu-west-1" } },
             { ...all.VaultBackup?.[0], ...EXISTING_BUCKET, drill: undefined },
         ],
+        VaultCluster: [{ ...all.VaultCluster?.[0], audit: {} }],
         VaultPki: [
             { ...LEAST, workloads: { certManager: {}, backup: { name: "backup", namespace: "vault" } } },
         ],

@@ -34,7 +34,7 @@ const declareBackup = (changes: Partial<VaultBackupArgs>, opts?: pulumi.Componen
 };
 
 test.each<[Partial<VaultClusterArgs>, string[]]>([
-    [{}, ["vault-key"]],
+    [{}, ["vault-key", "vault-audit"]],
     [{ mode: "development" }, []],
     [{ mode: "development", seal }, ["vault-key", "vault-key-eu-central-1"]],
 ])("a cluster with %j leaves %j", async (changes, retained) => {

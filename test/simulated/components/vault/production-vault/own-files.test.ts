@@ -169,9 +169,8 @@ test(
     async () => {
         writeFiles(folder, { "vault.pem": tiers.server.pem });
         const stack = await deploy(declare());
-        expect((await preview(declare({ cluster: { nodes: 3 } }))).warnings.join()).toContain(
-            "Set cluster.audit:",
-        );
+        const shorter = await stack.preview(declare({ cluster: { nodes: 3, audit: { retention: "30d" } } }));
+        expect(shorter.warnings.join()).toContain("`cluster.audit.retention` is shorter");
         await expect(stack.preview(declare({ clients: { cidrs: ["10.9.0.0/16"] } }))).rejects.toThrow(
             "`cluster.allowLockout:",
         );
