@@ -90,8 +90,8 @@ export interface UpgradesArgs {
     rolling?: boolean;
     /**
      * A local folder in which a snapshot is saved before nodes are replaced. The save signs in with the administrator's
-     * certificate in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY. If it fails, no node is replaced. Default: "snapshots" in a
-     * ProductionVault's `folder`, except in a pipeline, which must name one that it keeps. Without ProductionVault, none.
+     * certificate in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY. If it fails, no node is replaced. Default: none, but a
+     * ProductionVault uses "snapshots" in its `folder`, except in a pipeline, which must name one that it keeps.
      */
     snapshotFolder?: string;
     /**
