@@ -104,7 +104,7 @@ export interface UpgradesArgs {
      * next preview shows an upgrade that did not finish. Default: true.
      */
     wait?: boolean;
-    /** How long `pulumi up` waits for the replacement of each node. Default: "45m". */
+    /** How long `pulumi up` waits for the replacement of each node, including three minutes of draining. Default: "45m". */
     nodeTimeout?: string;
 }
 

@@ -78,7 +78,7 @@ export function listSharedRules(name: string, fixedMode?: Mode) {
 const upgradesSchema = schemaFor<UpgradesArgs>().fields({
     rolling: z.boolean().default(true),
     wait: z.boolean().default(true),
-    // The default exceeds the sum of both lifecycle hooks' timeouts.
+    // The default exceeds the sum of both lifecycle hooks' timeouts and the deregistration delay.
     nodeTimeout: textField(
         (text) => tryParseDuration(text) !== undefined,
         `Give ${DURATION_FORMAT}.`,
