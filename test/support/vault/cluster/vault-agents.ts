@@ -118,7 +118,8 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
         onChange: (id, state) => {
             const instance = served.find(({ node }) => node.id === id);
             if (state === "Terminating") instance?.metadata.announce({ targetState: "Terminated" });
-            if (instance !== undefined) balancer?.follow(instance.node, state);
+            const node = cluster.nodes().find((each) => each.id === id);
+            if (node !== undefined) balancer?.follow(node, state);
         },
     });
     await allowNodes(cluster);
@@ -183,6 +184,10 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
             );
         };
         writeSystemctl(systemctl, node.process().pid);
+        await startAgent().catch(async (error: unknown) => {
+            await metadata.close();
+            throw error;
+        });
         const made: ServedNode = {
             node,
             metadata,
@@ -207,10 +212,6 @@ export async function startAgentCluster(options: AgentsOptions): Promise<AgentCl
                 ),
         };
         served = [...served, made];
-        await startAgent().catch((error: unknown) => {
-            served = served.filter((other) => other !== made);
-            throw error;
-        });
         return made;
     };
     const close = async (): Promise<void> => {
