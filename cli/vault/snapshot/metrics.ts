@@ -8,7 +8,7 @@ import { findProxy } from "../../../provider/shared/https/proxy";
 import type { Manifest } from "../../../provider/vault/snapshot/manifest";
 import { parsePushgatewayUrl } from "../../../workloads/vault/snapshot-jobs/pushgateway";
 import type { Reporter } from "../../shared/terminal/report";
-import type { MetricsFlags } from "./settings";
+import { toSnapshotLocation, type MetricsFlags } from "./settings";
 
 export interface CommandMetrics {
     /** "drill" is a test restore of a snapshot. */
@@ -96,17 +96,19 @@ export async function pushMetrics(
  * @throws PortcullisError `InvalidConfiguration` for an invalid address, before the command does any work
  */
 export function createMetricsReporter(
-    { pushMetrics: gatewayAddress, cluster }: MetricsFlags,
+    flags: MetricsFlags,
     command: CommandMetrics["command"],
 ): (
     report: Reporter,
     manifest: Pick<Manifest, "size" | "savedBy" | "address">,
     durationMs: number,
 ) => Promise<void> {
+    const { pushMetrics: gatewayAddress } = flags;
+    const { cluster, savedBy: backup } = toSnapshotLocation(flags);
     if (gatewayAddress === undefined) return () => Promise.resolve();
     parsePushgatewayUrl(gatewayAddress);
     return async (report, { size: bytes, savedBy, address }, durationMs) => {
-        const url = buildMetricsUrl(gatewayAddress, command, cluster, savedBy ?? address);
+        const url = buildMetricsUrl(gatewayAddress, command, cluster, backup ?? savedBy ?? address);
         const at = Date.now() / 1_000;
         const body = formatMetrics({ command, at, bytes, seconds: durationMs / 1_000 });
         const pushError = await pushMetrics(url, body);

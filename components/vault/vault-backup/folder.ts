@@ -1,11 +1,14 @@
 /** Chooses the snapshots' folder, and the name under which the jobs save. Two stacks get different ones (docs/adr/0010). */
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { mayGoWithoutState, WITHOUT_STATE } from "../../../provider/engine/engine-names";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { MAX_CLUSTER_NAME_LENGTH } from "../../../provider/vault/snapshot/names";
 import type { DeployedContext } from "../../shared/labels";
+import { readLastOutputs } from "../../shared/state/read-state";
 import type { ParsedBackupArgs } from "./schema";
 
 export interface BackupFolder {
@@ -14,10 +17,15 @@ export interface BackupFolder {
 }
 
 const DIGEST_LENGTH = 8;
+const outputsSchema = z.object({
+    bucketName: z.string(),
+    clusterName: z.string().optional(),
+    savedBy: z.string().optional(),
+});
 
 /** A deployed backup keeps both names, also if its stack or the component is renamed. */
 export async function chooseFolder(
-    { kind, name, guard, readChildren }: DeployedContext,
+    { kind, name, parent, guard, readChildren }: DeployedContext & { readonly parent: pulumi.Resource },
     { clusterName, adopt }: ParsedBackupArgs,
 ): Promise<BackupFolder> {
     const own = buildDefaultName(name);
@@ -27,7 +35,9 @@ export async function chooseFolder(
     );
     const readDeployed = (variable: string): string | undefined =>
         new RegExp(`"name":"PORTCULLIS_SNAPSHOT_${variable}","value":"([^"]+)"`).exec(jobs)?.[1];
-    const chosen = clusterName ?? readDeployed("CLUSTER");
+    // A refresh may have found the jobs gone. Releases up to 0.6.0 stored no folder, and named it after the component.
+    const stored = outputsSchema.safeParse(canRunProviders() ? await readLastOutputs(parent) : {}).data;
+    const chosen = clusterName ?? readDeployed("CLUSTER") ?? (stored && (stored.clusterName ?? name));
     const isStateIgnored = children.length === 0 && mayGoWithoutState();
     if (chosen === undefined && (isStateIgnored || adopt === true)) {
         const reason = `With ${isStateIgnored ? WITHOUT_STATE : "adopt"}, the folder of the existing snapshots is not known, and the jobs could not read them from another. Set \`clusterName\` to the folder that they are in, as \`aws s3 ls\` shows it for their bucket, without prefix and slash.`;
@@ -35,7 +45,7 @@ export async function chooseFolder(
             Promise.reject(invalidArgsError(kind, name, [{ property: "clusterName", reason }])),
         );
     }
-    return { clusterName: chosen ?? own, savedBy: readDeployed("SAVED_BY") ?? own };
+    return { clusterName: chosen ?? own, savedBy: readDeployed("SAVED_BY") ?? stored?.savedBy ?? own };
 }
 
 /** Returns `<component>-<project>-<stack>`. If that is no valid folder, a digest stands for what had to go. */

@@ -40,6 +40,8 @@ export class VaultBackup extends Component {
     public readonly bucketName: pulumi.Output<string>;
     /** The snapshots' folder, for `--cluster` of `portcullis snapshot`. */
     public readonly clusterName: pulumi.Output<string>;
+    /** The name under which the jobs save, for `--saved-by` of `portcullis snapshot`. */
+    public readonly savedBy: pulumi.Output<string>;
     /** ARN of the key that encrypts the snapshots; empty with `existingBucket`. */
     public readonly kmsKeyArn: pulumi.Output<string>;
     /** ARN of the IAM role that saves snapshots; empty with `existingBucket`. */
@@ -129,6 +131,7 @@ export class VaultBackup extends Component {
         this.restoreRoleArn = onAws?.roles.restore.role.arn ?? none;
         this.bucketName = onAws?.bucket.bucket ?? pulumi.output(settings.bucketName);
         this.clusterName = folder.clusterName;
+        this.savedBy = folder.savedBy;
         this.drillRoleArn = pulumi.output(onAws?.roles.drill?.role.arn);
         this.copyBucketName = pulumi.output(settings.copy?.bucketName);
         this.copyKmsKeyArn = pulumi.output(onAws?.copy?.kmsKeyArn);
@@ -138,6 +141,7 @@ export class VaultBackup extends Component {
         this.registerOutputs({
             bucketName: isOnAws ? this.bucketName : jobs.apply(() => settings.bucketName),
             clusterName: jobs.apply(() => this.clusterName),
+            savedBy: jobs.apply(() => this.savedBy),
             kmsKeyArn: this.kmsKeyArn,
             writerRoleArn: this.writerRoleArn,
             retentionRoleArn: this.retentionRoleArn,

@@ -111,6 +111,11 @@ function findLastDrill(id: string, own?: ReadObject, shared?: ReadObject): Drill
     return ofFolder !== undefined && Date.parse(ofFolder.at) > Date.parse(drill.at) ? ofFolder : drill;
 }
 
+/** A drill that passed says nothing about an archive that was written again since. */
+export function isKnownGood({ drill, lastModified }: StoredSnapshot): boolean {
+    return drill?.result === "passed" && drill.lastModified >= lastModified;
+}
+
 /** Compares by modification time, then as `newestNameFirst` does. */
 export function newestFirst(a: StoredSnapshot, b: StoredSnapshot): number {
     return b.lastModified.getTime() - a.lastModified.getTime() || newestNameFirst(a, b);

@@ -3,6 +3,7 @@ import type { ObjectStore } from "../../../provider/shared/bucket/store";
 import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
 import { manifestKey, receiptKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import {
+    isKnownGood,
     listSnapshots,
     newestFirst,
     newestNameFirst,
@@ -31,7 +32,7 @@ export function selectRetained({ snapshots }: Cluster, keepLast: number): Readon
     const retained = new Set(
         [
             ...newest,
-            snapshots.find(({ drill }) => drill?.result === "passed"),
+            snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed"),
             snapshots.find(({ drill }) => drill !== undefined),
             [...newest, ...snapshots].find(({ drill }) => drill?.result !== "failed"),
         ].filter((snapshot) => snapshot !== undefined),

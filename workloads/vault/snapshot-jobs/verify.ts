@@ -90,13 +90,18 @@ function selectLatest(
     );
 }
 
-/** @throws SnapshotRefused if a damaged snapshot is newer than all of the cluster's, and may be one of them */
-export function requireNoNewerDamage({ damaged }: Catalogue, cluster: Cluster | undefined): void {
+/** @throws SnapshotRefused if a damaged snapshot may be the cluster's, and is not older than `since` */
+export function requireNoNewerDamage(
+    { damaged }: Catalogue,
+    cluster: Cluster | undefined,
+    since = cluster?.newest.savedAt ?? new Date(0),
+): void {
+    const isOfAnother = ({ clusterId, savedBy }: Manifest): boolean =>
+        cluster !== undefined &&
+        (clusterId !== cluster.clusterId ||
+            (savedBy !== undefined && savedBy !== (cluster.savedBy ?? savedBy)));
     const newer = damaged.find(
-        ({ savedAt, manifest }) =>
-            cluster === undefined ||
-            (savedAt >= cluster.newest.savedAt &&
-                (manifest === undefined || manifest.clusterId === cluster.clusterId)),
+        ({ savedAt, manifest }) => savedAt >= since && !(manifest && isOfAnother(manifest)),
     );
     if (newer !== undefined) throw snapshotChangedError(newer.id);
 }

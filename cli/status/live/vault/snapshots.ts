@@ -6,6 +6,7 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import {
     getSavedTime,
+    isKnownGood,
     listSnapshots,
     type Catalogue,
 } from "../../../../workloads/vault/snapshot-jobs/catalogue";
@@ -63,7 +64,7 @@ interface Jobs {
     readonly drillJob: Job | undefined;
 }
 
-type Check = (jobs: Jobs, current: CurrentCluster, now: Date) => Verdict;
+type Check = (jobs: Jobs, current: CurrentCluster, now: Date, catalogue: Catalogue) => Verdict;
 
 export function listSnapshotProbes(resources: readonly ExportedResource[]): readonly Probe[] {
     return listComponents(resources, "VaultBackup").flatMap(({ name, children }) => {
@@ -133,7 +134,7 @@ function judgeFolder(catalogue: Catalogue, jobs: Jobs, check: Check, now: Date):
             savedBy === "" ? undefined : savedBy,
         );
         requireNoNewerDamage(catalogue, current.cluster);
-        return check(jobs, current, now);
+        return check(jobs, current, now, catalogue);
     } catch (error) {
         if (!(error instanceof SnapshotRefused)) throw error;
         const remedy = `Deploy the stack with this release, and run its jobs: see ${JOB_PAGE}.`;
@@ -171,19 +172,24 @@ function checkCopy({ saveJob, copyJob }: Jobs, { cluster }: CurrentCluster, now:
     };
 }
 
-/** Is content if a snapshot in the bucket has passed its drill, and no newer one has failed. */
-function checkDrills({ saveJob, drillJob }: Jobs, { cluster }: CurrentCluster, now: Date): Verdict {
+/** Is content if a snapshot in the bucket has passed its drill, and no newer one has failed or is damaged. */
+function checkDrills(
+    { saveJob, drillJob }: Jobs,
+    { cluster }: CurrentCluster,
+    now: Date,
+    catalogue: Catalogue,
+): Verdict {
     const withoutJob = saveJob.hasAccessKey
         ? `With an auto-unseal, run \`portcullis snapshot drill\`. With a Shamir seal, restore to a spare server, which is not recorded. See "Without a drill" in ${locatePage("docs/operate/snapshots.md")}.`
         : "Run `portcullis snapshot drill`, or give VaultBackup a `drill`.";
     const remedy =
         drillJob === undefined ? withoutJob : `Run the drill job, and read its log: see ${JOB_PAGE}.`;
-    // A drill that passed says nothing about an archive that was written again since.
-    const drills = (cluster?.snapshots ?? []).flatMap(({ id, drill, lastModified }) =>
-        drill === undefined || (drill.result === "passed" && drill.lastModified < lastModified)
-            ? []
-            : [{ ...drill, id }],
-    );
+    const drills = (cluster?.snapshots ?? []).flatMap((snapshot) => {
+        const { id, savedAt, drill } = snapshot;
+        return drill && (drill.result !== "passed" || isKnownGood(snapshot))
+            ? [{ ...drill, id, savedAt }]
+            : [];
+    });
     const [newest] = drills;
     if (newest === undefined)
         return {
@@ -204,6 +210,7 @@ function checkDrills({ saveJob, drillJob }: Jobs, { cluster }: CurrentCluster, n
                 : `The receipt of the drill of ${newest.id} is damaged, or was written by a newer release.`;
         return { state: "attention", ...restored, text: `${failure} ${restored?.text ?? ""}`, remedy };
     }
+    requireNoNewerDamage(catalogue, cluster, newest.savedAt);
     if (drillJob === undefined || getAgeMs(newest.at) <= drillJob.maxAgeMs)
         return { state: "ok", ...restored };
     return {

@@ -4,6 +4,7 @@ import { VaultBackup } from "../../../../../components/vault/vault-backup/vault-
 import { validateLocation } from "../../../../../provider/vault/snapshot/names";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 import { currentAuthority } from "../../../../support/pki/certificates";
+import { simulate } from "../../../../support/shared/ordinary/simulate";
 import { backup } from "../../../../support/vault/snapshot/backup-arguments";
 import { EXISTING_BACKUP } from "../../../../support/vault/snapshot/backup-state";
 import { useQuietConsole } from "../../../../unit/components/vault/scripted-providers";
@@ -64,6 +65,24 @@ test("a deployed backup keeps its folder and its name, also when it is renamed, 
     await stack.update(declare({ objectName: "backup", clusterName: "other" }, "renamed"));
     expect(readSetting(stack, "CLUSTER")).toEqual(["other"]);
 });
+
+test.each([
+    ["this release", "main", []],
+    ["release 0.6.0", "backup", ["clusterName", "savedBy"]],
+])(
+    "a backup of %s keeps its folder after a refresh has found its objects gone",
+    async (_release, folder, absent) => {
+        const { state } = await simulate(new Map(), declare({ clusterName: folder }));
+        const refreshed = [...state].flatMap(([key, resource]) => {
+            const outputs = Object.fromEntries(
+                Object.entries(resource.outputs).filter(([name]) => !absent.some((each) => each === name)),
+            );
+            return resource.type.startsWith("kubernetes:") ? [] : [[key, { ...resource, outputs }] as const];
+        });
+        const updated = await simulate(new Map(refreshed), declare());
+        expect(JSON.stringify([...updated.state.values()])).toContain(`_CLUSTER","value":"${folder}"`);
+    },
+);
 
 test("without the state, the folder must be given", async () => {
     process.env.PORTCULLIS_WITHOUT_STATE = "1";

@@ -69,6 +69,15 @@ test.each<[string, string, string]>([
     expect((await check(store))[1]).toMatch(new RegExp(`^${finding}`));
 });
 
+test("a damaged snapshot after the last that passed needs attention, although a later one is whole", async () => {
+    const store = await fillFolder("PPPP", ORIGINS);
+    store.objects.set(`vault/${idOf(3)}.snap`, Buffer.of());
+    await recordDrill(store, 2, "passed");
+    expect((await check(store))[1]).toMatch(`attention: The snapshot ${idOf(3)} does not match`);
+    await recordDrill(store, 4, "passed");
+    expect((await check(store))[1]).toMatch(/^ok/);
+});
+
 test.each<[string, string, (archive: Buffer) => Buffer, string]>([
     ["its archive was written again", `${idOf(3)}.snap`, (archive) => archive, "unknown: No drill"],
     ["a newer archive is empty", `${idOf(4)}.snap`, () => Buffer.of(), "attention: .* was changed"],

@@ -86,6 +86,15 @@ describe("prune", () => {
         expect(await listDays(store)).toEqual([1, 4, 5, 6]);
     });
 
+    test("keeps an earlier snapshot that passed, if the later one was written again since its drill", async () => {
+        const store = await fill("ppp");
+        for (const day of [1, 2]) await recordDrill(store, day, "passed");
+        await store.delete([`vault/${idOf(2)}.snap`]);
+        store.addSnapshot(await buildArchive(), 2, PROD);
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toContain(1);
+    });
+
     test("does not count a damaged snapshot, and leaves it", async () => {
         const store = await fill("ppp");
         await store.put(`vault/${idOf(3)}.snap.json`, "{}");
@@ -153,12 +162,15 @@ describe("latest", () => {
         await expect(findToCheck(await fill("SS"), "prod")).rejects.toThrow("that prod saved");
     });
 
-    test("is not hidden by another cluster's damaged snapshot", async () => {
-        const store = await fill("PSS");
-        store.objects.set(`vault/${idOf(3)}.snap`, Buffer.of());
-        expect(await findToCheck(store, "prod")).toEqual([idOf(1), 0]);
-        await expect(findToCheck(store, "staging")).rejects.toThrow("was changed");
-    });
+    test.each(["PSS", "PCC"])(
+        "is not hidden by another cluster's damaged snapshot after %s",
+        async (history) => {
+            const store = await fill(history);
+            store.objects.set(`vault/${idOf(3)}.snap`, Buffer.of());
+            expect(await findToCheck(store, "prod")).toEqual([idOf(1), 0]);
+            await expect(findToCheck(store, "staging")).rejects.toThrow("was changed");
+        },
+    );
 });
 
 describe("the copy", () => {
