@@ -121,12 +121,13 @@ export async function verify(snapshotName: string, flags: MetricsFlags): Promise
 }
 
 export async function prune(flags: PruneFlags): Promise<void> {
-    await runSnapshotAction(flags, () =>
+    await runSnapshotAction(flags, (report) =>
         withStore(flags, async (store) => {
             const dryRun = flags.dryRun === true;
-            const { keep, drop } = await withWaitIndicator("Pruning the snapshots", () =>
+            const { keep, drop, notice } = await withWaitIndicator("Pruning the snapshots", () =>
                 pruneSnapshots(store, toSnapshotLocation(flags), flags.keepLast, dryRun),
             );
+            if (notice !== undefined) warnThrough(report)(notice);
             const droppedIds = drop.map(({ id }) => id);
             return {
                 json: { kept: keep.length, [dryRun ? "wouldDelete" : "deleted"]: droppedIds },

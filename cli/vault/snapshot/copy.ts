@@ -43,7 +43,8 @@ export async function copy(flags: CopyFlags): Promise<void> {
                     },
                 }),
             );
-            const { keep, drop } = await pruneSnapshots(target, location, keepLast);
+            const { keep, drop, notice } = await pruneSnapshots(target, location, keepLast);
+            if (notice !== undefined) warnThrough(report)(notice);
             const durationMs = Math.round(performance.now() - started);
             for (const { manifest } of newest) await reportMetrics(report, manifest, durationMs);
             return {

@@ -4,9 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { mayGoWithoutState, WITHOUT_STATE } from "../../../provider/engine/engine-names";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { MAX_CLUSTER_NAME_LENGTH } from "../../../provider/vault/snapshot/names";
+import { readJobSetting } from "../../../workloads/vault/snapshot-jobs/job-settings";
 import type { DeployedContext } from "../../shared/labels";
 import { readLastOutputs } from "../../shared/state/read-state";
 import type { ParsedBackupArgs } from "./schema";
@@ -30,11 +30,8 @@ export async function chooseFolder(
 ): Promise<BackupFolder> {
     const own = buildDefaultName(name);
     const children = await readChildren();
-    const jobs = canonicalJson(
-        children.flatMap(({ type, outputs }) => (type.endsWith(":CronJob") ? [outputs.spec ?? {}] : [])),
-    );
-    const readDeployed = (variable: string): string | undefined =>
-        new RegExp(`"name":"PORTCULLIS_SNAPSHOT_${variable}","value":"([^"]+)"`).exec(jobs)?.[1];
+    const readDeployed = (setting: string): string | undefined =>
+        children.flatMap(({ outputs }) => readJobSetting(outputs.spec, setting) ?? [])[0];
     // A refresh may have found the jobs gone. Releases up to 0.6.0 stored no folder, and named it after the component.
     const stored = outputsSchema.safeParse(canRunProviders() ? await readLastOutputs(parent) : {}).data;
     const chosen = clusterName ?? readDeployed("CLUSTER") ?? (stored && (stored.clusterName ?? name));

@@ -222,7 +222,7 @@ describe("You already have a Vault", function () {
         assert.deepEqual(await listAdditions(), []);
         const { Contents = [] } = await store.client.send(new ListObjectsV2Command({ Bucket }));
         const snapshots = Contents.flatMap(({ Key = "" }) => (Key.endsWith(".snap") ? [Key] : []));
-        assert.match(snapshots[0] ?? "", /^backup\/\d{8}T\d{6}Z-\d+\.snap$/);
+        assert.match(snapshots[0] ?? "", /^backup-[\w-]+\/\d{8}T\d{6}Z-\d+\.snap$/);
         assert.deepEqual(snapshots.slice(1), [TEAM_FILE]);
     });
 });

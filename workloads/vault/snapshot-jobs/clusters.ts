@@ -46,10 +46,13 @@ export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly C
     return [...groups].flatMap(toCluster).sort((a, b) => lastSavedFirst(a.newest, b.newest));
 }
 
-function isSameCluster(a: Group, b: Group): boolean {
-    if (a.clusterId !== b.clusterId) return false;
-    if (a.savedBy !== undefined && b.savedBy !== undefined) return a.savedBy === b.savedBy;
-    return a.places.size === 0 || b.places.size === 0 || [...b.places].some((place) => a.places.has(place));
+/** Snapshots that have only the id are continued by the first snapshot of a later release, but never continue it. */
+function isSameCluster(earlier: Group, later: Group): boolean {
+    if (earlier.clusterId !== later.clusterId) return false;
+    if (earlier.savedBy !== undefined && later.savedBy !== undefined)
+        return earlier.savedBy === later.savedBy;
+    if (earlier.places.size === 0) return later.snapshots.length === 1;
+    return [...later.places].some((place) => earlier.places.has(place));
 }
 
 function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[] {
@@ -90,8 +93,26 @@ export function listActiveClusters(clusters: readonly Cluster[], savedBy: string
 export interface CurrentCluster {
     /** Undefined if the backup has no snapshot. */
     readonly cluster: Cluster | undefined;
-    /** A sentence that names the clusters whose place it has taken, if there are any. */
+    /** What the user should know about the folder's other clusters, if anything. */
     readonly notice: string | undefined;
+}
+
+function isAmbiguous(candidates: readonly Cluster[]): boolean {
+    return candidates.slice(1).some((each) => !candidates.some((other) => hasReplaced(other, each)));
+}
+
+const NAME_REMEDY =
+    "Give `save` and the other commands of each backup a --saved-by name of their own, as VaultBackup does from its next save on.";
+
+/** Finds the one cluster that a command may delete from. If that could be somebody else's, it only gives a notice. */
+export function findClusterToPrune(
+    clusters: readonly Cluster[],
+    savedBy: string | undefined,
+): CurrentCluster {
+    const own = clusters.filter((cluster) => savedBy === undefined || cluster.savedBy === savedBy);
+    if (!isAmbiguous(own)) return { cluster: own[0], notice: undefined };
+    const notice = `Nothing is pruned, as the number to keep may be meant for any of these: ${describeClusters(own)}. ${NAME_REMEDY}`;
+    return { cluster: undefined, notice };
 }
 
 /** Finds the cluster that checks are about. @throws SnapshotRefused if several may be in use */
@@ -100,13 +121,9 @@ export function findCurrentCluster(
     savedBy: string | undefined,
 ): CurrentCluster {
     const candidates = listCandidates(clusters, savedBy);
+    if (isAmbiguous(candidates))
+        throw severalClustersError(candidates, `${NAME_REMEDY} Until then, name a snapshot.`);
     const [cluster, ...earlier] = candidates;
-    if (earlier.some((each) => !candidates.some((other) => hasReplaced(other, each)))) {
-        throw severalClustersError(
-            candidates,
-            "Name a snapshot. Scheduled jobs can give `save` and their other commands a --saved-by name that is only theirs, as VaultBackup does from its next save on.",
-        );
-    }
     const notice = `This cluster has taken the place of another, whose snapshots are kept but not checked: ${describeClusters(earlier)}.`;
     return { cluster, notice: earlier.length === 0 ? undefined : notice };
 }

@@ -10,7 +10,7 @@ import {
     type Catalogue,
     type StoredSnapshot,
 } from "./catalogue";
-import { groupByCluster, listActiveClusters, type Cluster } from "./clusters";
+import { findClusterToPrune, groupByCluster, type Cluster } from "./clusters";
 
 export interface PruneSelection {
     /** The snapshots that stay, of every cluster. */
@@ -18,6 +18,8 @@ export interface PruneSelection {
     readonly drop: readonly StoredSnapshot[];
     /** What earlier prunes left of the snapshots that they deleted. */
     readonly orphans: Catalogue["orphans"];
+    /** Why nothing is deleted, if the folder's clusters are the reason. */
+    readonly notice: string | undefined;
 }
 
 /**
@@ -49,7 +51,7 @@ export function selectRetained({ snapshots }: Cluster, keepLast: number): Readon
 }
 
 /**
- * Selects what to delete of the clusters that are still being saved. An orphan is deleted only if it is older than the
+ * Selects what to delete of one cluster. An orphan is deleted only if it is older than the
  * newest `keepLast` snapshots, because a newer one may belong to a save that finished during the listing.
  * @throws PortcullisError `InvalidConfiguration`
  */
@@ -65,14 +67,12 @@ export function selectForPruning(
             "Give a whole number, at least 1.",
         );
     }
-    const dropped = new Set(
-        listActiveClusters(groupByCluster(good), savedBy).flatMap((cluster) => {
-            const retained = selectRetained(cluster, keepLast);
-            return cluster.snapshots.filter((snapshot) => !retained.has(snapshot));
-        }),
-    );
-    const oldestRetained = good[keepLast - 1] ?? good.at(-1);
+    const { cluster, notice } = findClusterToPrune(groupByCluster(good), savedBy);
+    const retained = cluster && selectRetained(cluster, keepLast);
+    const dropped = new Set(cluster?.snapshots.filter((snapshot) => retained?.has(snapshot) === false));
+    const oldestRetained = cluster && (good[keepLast - 1] ?? good.at(-1));
     return {
+        notice,
         keep: good.filter((snapshot) => !dropped.has(snapshot)),
         drop: good.filter((snapshot) => dropped.has(snapshot)),
         orphans: orphans.filter(

@@ -15,6 +15,7 @@ import {
     groupByCluster,
     type CurrentCluster,
 } from "../../../../workloads/vault/snapshot-jobs/clusters";
+import { containerSchema, readJobSetting } from "../../../../workloads/vault/snapshot-jobs/job-settings";
 import { requireNoNewerDamage } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { formatAge } from "../../../shared/terminal/report";
 import { withStore } from "../../../vault/snapshot/run";
@@ -23,10 +24,6 @@ import { listComponents, parseAll } from "../deployed";
 import type { LiveTopic, Probe, Verdict } from "../probe";
 import { locatePage } from "../../../../provider/shared/manual";
 
-const containerSchema = z.object({
-    name: z.string(),
-    env: z.array(z.object({ name: z.string(), value: z.string().optional() })),
-});
 const jobSchema = z
     .object({
         spec: z.object({
@@ -51,9 +48,7 @@ const jobSchema = z
             hasAccessKey: container?.env.some(({ name }) => name === "AWS_ACCESS_KEY_ID") === true,
             /** The longest time between two successes if no run fails. */
             maxAgeMs: (getCronIntervals(schedule)?.longest ?? 0) + longestRunMs,
-            getSetting: (name: string): string =>
-                container?.env.find((variable) => variable.name === `PORTCULLIS_SNAPSHOT_${name}`)?.value ??
-                "",
+            getSetting: (name: string): string => readJobSetting({ jobTemplate }, name) ?? "",
         };
     });
 type Job = z.output<typeof jobSchema>;

@@ -224,7 +224,7 @@ describe("the roles of VaultBackup, enforced", function () {
         assert.equal(await good(), 3);
     });
 
-    it("the one that drills leaves a receipt of each result; a role that cannot gets a warning", async () => {
+    it("the one that drills leaves a receipt; a role that cannot gets a warning", async () => {
         const [passed, unrecorded] = await Promise.all([
             drills.run({ environment: environmentOf("drill") }),
             drills.run({ args: ["latest"], environment: environmentOf("restore") }),
@@ -235,13 +235,13 @@ describe("the roles of VaultBackup, enforced", function () {
         const first = await readStoredReceipt();
         assert.equal(first?.result, "passed");
 
-        // A wrong setting says nothing about the snapshot, but a restored server that refuses the login does.
+        // A wrong setting says nothing about the snapshot.
         const drillWith = (setting: Record<string, string>) =>
             drills.run({ environment: { ...environmentOf("drill"), ...setting } });
         assert.equal((await drillWith({ PORTCULLIS_SNAPSHOT_SERVER: "/nonexistent/bao" })).code, 1);
         assert.deepEqual(await readStoredReceipt(), first);
         drills.refused(await drillWith({ PORTCULLIS_SNAPSHOT_AUTH_MOUNT: "missing" }), /cannot sign in/);
-        assert.equal((await readStoredReceipt())?.result, "failed");
+        assert.deepEqual(await readStoredReceipt(), first);
 
         const { out } = await as("restore", ["list"]);
         assert.doesNotMatch(out, /drill\.json/);
@@ -349,6 +349,6 @@ describe("the roles of VaultBackup, enforced", function () {
         assert.equal(code, 0, err);
         assert.equal((JSON.parse(out) as { deleted: unknown[] }).deleted.length, 1);
         assert.equal(await good(), 2);
-        assert.equal((await readStoredReceipt())?.result, "failed");
+        assert.equal((await readStoredReceipt())?.result, "passed");
     });
 });

@@ -1,4 +1,4 @@
-/** Two real clusters save to one folder for 40 nights, with no option that tells them apart, and one's job breaks. */
+/** Two real clusters save to one folder for 40 nights, as two stacks of VaultBackup would, and one's job breaks. */
 import assert from "node:assert/strict";
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -29,6 +29,7 @@ const savedSchema = z.object({ manifest: z.object({ id: z.string(), clusterId: z
 type Saved = z.output<typeof savedSchema>["manifest"];
 
 interface Server {
+    readonly name: string;
     readonly url: string;
     readonly token: string;
     readonly role: AppRole;
@@ -55,7 +56,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             ends.push(() => node.end("SIGKILL"));
             const { token } = await initialiseVault(node.url);
             await callVaultApi(node.url, "PUT", "sys/mounts/data", { token, body: { type: "kv" } });
-            return { url: node.url, token, role: await prepareRole(directory, node.url, token) };
+            return { name, url: node.url, token, role: await prepareRole(directory, node.url, token) };
         }
 
         const write = ({ url, token }: Server, value: string) =>
@@ -76,7 +77,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             });
 
         async function save(server: Server, night = NIGHTS): Promise<Saved> {
-            const { code, out, err } = await run("save", server, {
+            const { code, out, err } = await run(`save --saved-by ${server.name}`, server, {
                 NODE_OPTIONS: `--require ${JSON.stringify(resolve("test/support/shared/other-time.cjs"))}`,
                 PORTCULLIS_TEST_OFFSET: String((night - NIGHTS) * DAY_MS),
             });
@@ -111,7 +112,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
                     if (night <= LAST_NIGHT) saved.production.push(await save(production, night));
                     await write(staging, `staging ${night}`);
                     saved.staging.push(await save(staging, night));
-                    await pruneSnapshots(store, LOCATION, KEEP_LAST);
+                    await pruneSnapshots(store, { ...LOCATION, savedBy: staging.name }, KEEP_LAST);
                 }
             });
         });
@@ -135,6 +136,8 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
                 assert.match(err, choices);
             }
             assert.equal(await read(production), `production ${NIGHTS}`);
+            const { out } = await run("verify --saved-by production");
+            assert.equal(savedSchema.parse(JSON.parse(out)).manifest.id, saved.production.at(-1)?.id);
         });
 
         it("restores both", async () => {
@@ -153,9 +156,10 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             const original = saved.production.at(-1);
             const restored = await run(`restore ${original?.id} --confirm main`, staging);
             assert.equal(restored.code, 0, restored.err);
-            const clone = await save({ ...production, url: staging.url });
+            const clone = await save({ ...staging, role: production.role });
             assert.equal(clone.clusterId, original?.clusterId);
-            assert.match((await run("prune --keep-last 1")).out, /"deleted":\[\]/);
+            for (const line of ["prune --keep-last 1", "prune --keep-last 1 --saved-by staging"])
+                assert.match((await run(line)).out, /"deleted":\[\]/);
         });
     });
 }

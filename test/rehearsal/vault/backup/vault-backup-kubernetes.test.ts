@@ -180,6 +180,7 @@ describe("VaultBackup on an API server", function () {
                 namespace,
                 bucketName: "team.backups",
                 prefix: "vault/",
+                clusterName: "backup",
                 existingBucket: {
                     endpoint: gateway.url,
                     caBundle: authority.certificatePem,

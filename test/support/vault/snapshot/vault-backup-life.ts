@@ -148,10 +148,11 @@ export const VAULT_BACKUP: Life<Facts> = {
 
                 await assert.rejects(
                     stack.preview(withArgs(changed, "snapshots")),
-                    /clusterName: .* argument to "backup".*objectName: .* argument to "backup"/s,
+                    /objectName: .* argument to "backup"/s,
                 );
-                const kept = { ...changed, clusterName: "backup", objectName: "backup" };
-                assert.deepEqual(changesOf(await stack.preview(withArgs(kept, "snapshots"))), {});
+                const kept = { ...changed, objectName: "backup" };
+                // Only the alerts have the component's name.
+                assert.deepEqual(changesOf(await stack.preview(withArgs(kept, "snapshots"))), { update: 1 });
                 await deployUpdated();
             },
         };

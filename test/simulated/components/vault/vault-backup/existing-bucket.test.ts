@@ -158,10 +158,7 @@ describe("an existing bucket", () => {
     });
 
     test("the component may have any name if nothing is named after it", () => {
-        expect(refusals(buildArgs({ objectName: "a" }), "Our backup")).toEqual([
-            expect.stringMatching(/^clusterName: /),
-        ]);
-        expect(refusals(buildArgs({ objectName: "a", clusterName: "a" }), "Our backup")).toEqual([]);
+        expect(refusals(buildArgs({ objectName: "a" }), "Our backup")).toEqual([]);
     });
 
     test("an output with plain HTTP is refused before anything is created", async () => {

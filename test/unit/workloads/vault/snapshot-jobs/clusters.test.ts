@@ -37,21 +37,36 @@ async function copy(source: MemoryStore, target: MemoryStore, keepLast: number):
 
 describe("prune", () => {
     test.each<[string, string, string | undefined, number[]]>([
-        ["the newest of each cluster", "pspsps", undefined, [5, 6]],
-        ["all of a cluster whose saves have stopped", "ppsss", undefined, [1, 2, 5]],
+        ["all of a cluster whose saves have stopped", "PPSSS", "staging", [1, 2, 5]],
         ["all of a replaced cluster", "ppnn", undefined, [1, 2, 4]],
         ["all of a cluster that was replaced for a while", "PNNP", "prod", [2, 3, 4]],
         ["all of another backup", "PSPSPS", "staging", [1, 3, 5, 6]],
         ["all of other backups before its first save", "PPP", "staging", [1, 2, 3]],
-        ["the original's, beside a cluster that was restored from it", "ppcc", undefined, [1, 2, 4]],
-        ["the original's, even at the same address", "PCPC", "staging", [1, 3, 4]],
-        ["the newest of each cluster in old manifests", "ozoz", undefined, [3, 4]],
+        ["all old manifests before its first save", "ooo", "staging", [1, 2, 3]],
+        ["the original's, beside a cluster that was restored from it", "PCPC", "staging", [1, 3, 4]],
+        ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
+        ["its own, beside a restored cluster that an old release saves", "Poo", "prod", [1, 2, 3]],
         ["another cluster's old manifests, but not its own", "oozzS", "staging", [1, 2, 5]],
         ["only the newest of one cluster, however it was saved", "optuP", undefined, [5]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
         await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         expect(await listDays(store)).toEqual(days);
+    });
+
+    test.each(["pspsps", "ppsss", "ppcc", "ozoz", "PSPS"])(
+        "without a name, deletes nothing after %s, and says why",
+        async (history) => {
+            const { drop, notice } = await pruneSnapshots(await fill(history), LOCATION, 1);
+            expect([drop, notice]).toEqual([[], expect.stringContaining("--saved-by")]);
+        },
+    );
+
+    test("keeps each backup's own number", async () => {
+        const store = await fill("pspsPSPS");
+        await pruneSnapshots(store, { ...LOCATION, savedBy: "staging" }, 1);
+        await pruneSnapshots(store, { ...LOCATION, savedBy: "prod" }, 3);
+        expect(await listDays(store)).toEqual([3, 5, 7, 8]);
     });
 
     test("does not split a cluster in two, of which one would stay for ever", async () => {
@@ -78,11 +93,11 @@ describe("prune", () => {
     });
 
     test("keeps the last that passed of each cluster, also by the folder's receipt", async () => {
-        const store = await fill("pspsps");
+        const store = await fill("PSPSPS");
         const receipt = { version: 1, snapshot: idOf(1), at: "2026-01-02T00:00:00.000Z", result: "passed" };
         await store.put("vault/last-drill.json", JSON.stringify(receipt));
         await recordDrill(store, 4, "passed");
-        await pruneSnapshots(store, LOCATION, 1);
+        for (const savedBy of ["prod", "staging"]) await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         expect(await listDays(store)).toEqual([1, 4, 5, 6]);
     });
 
@@ -176,9 +191,9 @@ describe("latest", () => {
 describe("the copy", () => {
     test("gets and keeps each cluster's newest", async () => {
         const target = new MemoryStore();
-        await copy(await fill("ppss"), target, 1);
+        await copy(await fill("ppnn"), target, 1);
         expect(await listDays(target)).toEqual([2, 4]);
-        await copy(await fill("ppssss"), target, 1);
+        await copy(await fill("ppnnnn"), target, 1);
         expect(await listDays(target)).toEqual([2, 6]);
     });
 
