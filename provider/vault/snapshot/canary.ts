@@ -55,14 +55,13 @@ export async function readCanary(
     return entry === "foreign" ? undefined : entry;
 }
 
-/** No other save writes a canary's nonce, so if this is true, Vault has had the canary ever since it was written. */
-export async function isCanaryCurrent(
+/** Returns undefined if it cannot be read. Only one save writes a given nonce, so one that was replaced stays replaced. */
+export async function readNonce(
     server: VaultServer,
     token: string,
     mount: string,
-    { nonce }: Canary,
-): Promise<boolean> {
-    return (await readCanary(server, token, mount).catch(() => undefined))?.nonce === nonce;
+): Promise<string | undefined> {
+    return (await readCanary(server, token, mount).catch(() => undefined))?.nonce;
 }
 
 /**

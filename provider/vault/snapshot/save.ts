@@ -14,7 +14,7 @@ import { connectToActiveNode, type ActiveNode } from "./active-node";
 import type { ArchiveInfo } from "./archive/archive";
 import type { Block } from "./archive/blocks";
 import { startCheckThread } from "./archive/check-thread";
-import { findCanaryMount, isCanaryCurrent, renewCanary, writeCanary } from "./canary";
+import { findCanaryMount, readNonce, renewCanary, writeCanary } from "./canary";
 import { CANARY_KEY, CANARY_MOUNT } from "./canary-path";
 import { downloadSnapshot } from "./download";
 import { isStandbyDownload, transferWithActiveNode } from "./http-balancer";
@@ -132,8 +132,8 @@ async function saveFromNode(
         token = await signIn().catch(() => token);
     }
     // An overlapping save may have replaced the canary before the snapshot.
-    const canary =
-        written && (await isCanaryCurrent(node.server, token, canaryMount, written)) ? written : undefined;
+    const nonce = written && (await readNonce(node.server, token, canaryMount));
+    const canary = nonce === written?.nonce ? written : undefined;
     // Read the inventory again, to detect changes during the snapshot. Skip this if the first read failed, to avoid a
     // second warning.
     const inventoryAfter = inventory && (await tryReadInventory(node.server, token, report));
@@ -180,7 +180,8 @@ async function beginSave(node: ActiveNode, token: string, mount: string, options
             return undefined;
         });
         const minIndex = await node.readIndex();
-        const isAlone = written === undefined || (await isCanaryCurrent(node.server, token, mount, written));
+        const nonce = written && (await readNonce(node.server, token, mount));
+        const isAlone = nonce === undefined || nonce === written?.nonce;
         if (isAlone || attempt === MAX_ATTEMPTS) return { startedAt, written, minIndex };
         await backOff(attempt);
     }
