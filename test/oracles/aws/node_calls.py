@@ -30,8 +30,9 @@ calls = {
     "autoscaling:SetInstanceHealth": group.request_replacement,
     "autoscaling:SetInstanceProtection": lambda: group.set_protection(True),
     "autoscaling:DescribeAutoScalingInstances": lambda: group.list_staying(frozenset([group.instance_id])),
-    "autoscaling:TerminateInstanceInAutoScalingGroup": group.request_termination,
 }
+if "terminates" in settings:
+    calls = {"autoscaling:TerminateInstanceInAutoScalingGroup": group.request_termination}
 if "serviceSha256" in settings:
     calls = {"service": lambda: fetch_service(aws, settings["serviceSecret"], settings["serviceSha256"])}
 results = {}

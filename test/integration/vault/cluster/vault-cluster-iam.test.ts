@@ -40,8 +40,9 @@ const ALL_OK: Readonly<Record<string, string>> = {
     "autoscaling:SetInstanceHealth": "ok",
     "autoscaling:SetInstanceProtection": "ok",
     "autoscaling:DescribeAutoScalingInstances": "ok",
-    "autoscaling:TerminateInstanceInAutoScalingGroup": "ok",
 };
+/** The service calls this too. It ends the instance, so only the last test makes that call. */
+const TERMINATE = "autoscaling:TerminateInstanceInAutoScalingGroup";
 
 /** Those of the real server's seal. */
 const SEAL = ["kms:Decrypt", "kms:DescribeKey", "kms:Encrypt"];
@@ -93,10 +94,10 @@ describe("the nodes' policy, enforced", function () {
         for (const end of ending) await end();
     });
 
-    /** What became of the calls of the node's service, each by its action; with a digest, of fetching itself. */
+    /** What became of the calls of the node's service, each by its action, or only of the one that `only` names. */
     async function nodeCalls(
         of: ClusterObjects,
-        serviceSha256?: string,
+        only: { readonly serviceSha256?: string; readonly terminates?: true } = {},
     ): Promise<Readonly<Record<string, string>>> {
         const settings = {
             region: REGION,
@@ -106,7 +107,7 @@ describe("the nodes' policy, enforced", function () {
             kmsKeyArn: of.key,
             tlsSecretArn: of.secret,
             serviceSecret: locateServiceSecret(of.secret).name,
-            serviceSha256,
+            ...only,
         };
         const { stdout, stderr } = await runPython(
             python,
@@ -129,12 +130,12 @@ describe("the nodes' policy, enforced", function () {
         assert.notEqual(stdout, "", stderr);
         assert.deepEqual(
             JSON.parse(stdout),
-            Object.keys(ALL_OK).sort(),
+            [...Object.keys(ALL_OK), TERMINATE].sort(),
             "the program's calls are those below",
         );
         assert.deepEqual(
             [...new Set(account.policy.Statement.flatMap(({ Action }) => Action))].sort(),
-            [...new Set([...Object.keys(ALL_OK), ...SEAL, SSM_AGENT])].sort(),
+            [...new Set([...Object.keys(ALL_OK), TERMINATE, ...SEAL, SSM_AGENT])].sort(),
         );
     });
 
@@ -144,8 +145,8 @@ describe("the nodes' policy, enforced", function () {
 
     it("lets a node fetch an earlier version of its service, and not another cluster's", async () => {
         const { sha256 } = packService();
-        assert.deepEqual(await nodeCalls(account.own, sha256), { service: "ok" });
-        assert.match((await nodeCalls(account.other, sha256)).service ?? "", /HTTP 403/);
+        assert.deepEqual(await nodeCalls(account.own, { serviceSha256: sha256 }), { service: "ok" });
+        assert.match((await nodeCalls(account.other, { serviceSha256: sha256 })).service ?? "", /HTTP 403/);
     });
 
     for (const action of Object.keys(ALL_OK)) {
@@ -326,7 +327,7 @@ describe("the nodes' policy, enforced", function () {
             [
                 "autoscaling",
                 "terminate_instance_in_auto_scaling_group",
-                { InstanceId: own.instance, ShouldDecrementDesiredCapacity: true },
+                { InstanceId: other.instance, ShouldDecrementDesiredCapacity: true },
             ],
             ["iam", "get_role", { RoleName: ROLE }],
             ["iam", "list_roles"],
@@ -372,5 +373,14 @@ describe("the nodes' policy, enforced", function () {
             ["ok", "ok", "ok"],
             "it is the policy that denies",
         );
+    });
+
+    // A suite, because Mocha runs suites after their parent's own tests.
+    describe("lets an interrupted node", () => {
+        it(`have its instance drained, by ${TERMINATE}`, async () => {
+            const terminate = () => nodeCalls(account.own, { terminates: true });
+            assert.match((await account.without(TERMINATE, terminate))[TERMINATE] ?? "", /HTTP 403/);
+            assert.deepEqual(await terminate(), { [TERMINATE]: "ok" });
+        });
     });
 });
