@@ -215,7 +215,7 @@ describe("the commands of the pages on snapshots", function () {
         assert.match(await succeeds(drill, team), /"compared":"canary"/);
         assert.match(
             await succeeds("npx portcullis snapshot restore latest --confirm main", team),
-            /"canary":"read"/,
+            /"result":"restored"/,
         );
     });
 });

@@ -66,7 +66,7 @@ describe("snapshots on SeaweedFS", () => {
         assert.ok((await run("verify")).out.includes(Key));
 
         for (const path of ["bulk/0", "portcullis-canary/snapshot"]) await call("DELETE", path);
-        assert.match((await run("restore latest --bucket copies --confirm main")).out, /"canary":"read"/);
+        assert.match((await run("restore latest --bucket copies --confirm main")).out, /"result":"restored"/);
         await call("GET", "bulk/0");
     });
 
