@@ -37,7 +37,7 @@ export async function copyExample(ground: Ground, guide: Guide, server: Release)
     await setServerProgram(ground, server, { guide });
 }
 
-export async function requestSignatures({ workstation }: Platform): Promise<void> {
+export async function requestSignatures({ workstation }: Ground): Promise<void> {
     const commands = block("start/vault", "4. Request the certificates").replace(
         "…",
         INTERMEDIATE_PASSPHRASE,
@@ -45,7 +45,7 @@ export async function requestSignatures({ workstation }: Platform): Promise<void
     assertShown(await workstation.run(commands), "vault", "4. Request the certificates");
 }
 
-export async function signOffline(platform: Platform): Promise<void> {
+export async function signOffline(platform: Ground): Promise<void> {
     const { project } = platform.workstation;
     const offline = join(project, "..", "offline");
     mkdirSync(offline);
@@ -76,7 +76,7 @@ async function signServer({ workstation }: Ground): Promise<void> {
         await workstation.answer(command, [CONSENT]);
 }
 
-export async function signIntermediate({ workstation }: Platform): Promise<void> {
+export async function signIntermediate({ workstation }: Ground): Promise<void> {
     const { project } = workstation;
     const offline = join(project, "..", "offline");
     copyFileSync(join(project, "intermediate.csr"), join(offline, "intermediate.csr"));

@@ -67,8 +67,8 @@ async function createToken(ground: Ground): Promise<string> {
     return token;
 }
 
-/** Waits until Raft's voters are the group's five instances, and the balancer uses all of them. Gives the active one. */
-export async function waitForFullCluster(ground: Ground, limit = 10 * MINUTES): Promise<Instance> {
+/** Waits until Raft's voters are the instances of a full group, and the balancer uses all of them. Gives the active one. */
+export async function waitForFullCluster(ground: Ground, nodes = NODES): Promise<Instance> {
     const { group } = ground.region;
     const api = await signIn(ground);
     let leader: Instance | undefined;
@@ -82,15 +82,15 @@ export async function waitForFullCluster(ground: Ground, limit = 10 * MINUTES): 
                 .sort(),
             ids,
         );
-        assert.equal(group.inService.length, NODES);
-        assert.equal(ids.length, NODES);
+        assert.equal(group.inService.length, nodes);
+        assert.equal(ids.length, nodes);
         assert.ok(await group.balancer?.isSettledOn(group.running.map(({ address }) => address)));
         leader = group.running.find(({ id }) =>
             servers.some((server) => server.leader && server.node_id === id),
         );
         return leader !== undefined;
     };
-    await pollUntil("the cluster has five voters", limit, isFull, 2_000);
+    await pollUntil(`the cluster has ${nodes} voters`, 10 * MINUTES, isFull, 2_000);
     assert.ok(leader);
     return leader;
 }

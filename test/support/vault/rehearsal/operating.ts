@@ -19,7 +19,7 @@ import {
     waitForFullCluster,
     whileWriting,
 } from "./manual";
-import { API_PORT, OFFICE_ADDRESS, SERVER_NAME } from "./ground";
+import { API_PORT, OFFICE_ADDRESS, SERVER_NAME, type Ground } from "./ground";
 import type { Platform } from "./platform";
 import type { Release } from "./release";
 import { setServerProgram } from "./server-program";
@@ -156,7 +156,7 @@ export async function upgrade(platform: Platform, server: Release): Promise<read
 }
 
 /** Waiting only helps the running nodes: what a terminated one has not sent is lost. */
-export async function checkAuditLog({ cloud, region }: Platform, paths: readonly string[]): Promise<void> {
+export async function checkAuditLog({ cloud, region }: Ground, paths: readonly string[]): Promise<void> {
     assert.notEqual(paths.length, 0);
     const logGroup = await region.account.logGroup();
     const isComplete = (): boolean => {

@@ -19,6 +19,7 @@ const groupSchema = z.object({
     TargetGroupARNs: z.array(z.string()),
     MixedInstancesPolicy: z.object({
         LaunchTemplate: z.object({ LaunchTemplateSpecification: templateReference }),
+        InstancesDistribution: z.object({ OnDemandBaseCapacity: z.number() }),
     }),
     SuspendedProcesses: z.array(z.object({ ProcessName: z.string() })).default([]),
     Tags: z.array(z.object({ Key: z.string(), Value: z.string(), PropagateAtLaunch: z.boolean() })),

@@ -19,6 +19,7 @@ export interface Instance {
     readonly template: Template;
     readonly tags: Readonly<Record<string, string>>;
     readonly launchTime: Date;
+    readonly isSpot: boolean;
     readonly booted: Promise<BootedInstance>;
     state: LifecycleState;
     /** When the state began, or the last heartbeat of its hook. */
@@ -56,6 +57,8 @@ export class AutoScalingGroup {
     declared: Group | undefined;
     declaredBalancer: Balancer | undefined;
     balancer: LoadBalancer | undefined;
+    /** Without it, spot launches fail. Auto Scaling never launches an on-demand instance in their place. */
+    hasSpotCapacity = true;
 
     constructor(private readonly boot: (launch: Launch) => Promise<BootedInstance>) {}
 
@@ -80,9 +83,7 @@ export class AutoScalingGroup {
         const staying = this.running.filter(
             ({ state, isOutgoing }) => !isOutgoing && !state.startsWith("Terminating"),
         );
-        if (isActive("Launch"))
-            for (let count = staying.length; count < declared.DesiredCapacity; count++)
-                this.#launch(declared);
+        if (isActive("Launch")) this.#fill(declared, staying);
         const surplus =
             this.inService.find(({ isOutgoing }) => isOutgoing) ??
             this.inService.find(({ isProtected }) => !isProtected);
@@ -168,7 +169,20 @@ export class AutoScalingGroup {
         else next.isOutgoing = true;
     }
 
-    #launch({ AutoScalingGroupName, subnets, Tags, template }: Group): void {
+    /** Launches the on-demand base first. If a full group lacks a part of it, a spot instance makes room. */
+    #fill(declared: Group, staying: readonly Instance[]): void {
+        const spot = staying.filter(({ isSpot }) => isSpot);
+        const base = declared.MixedInstancesPolicy.InstancesDistribution.OnDemandBaseCapacity;
+        let missingBase = base - (staying.length - spot.length);
+        for (let count = staying.length; count < declared.DesiredCapacity; count++) {
+            const isSpot = missingBase-- <= 0;
+            if (!isSpot || this.hasSpotCapacity) this.#launch(declared, isSpot);
+        }
+        const outgoing = spot.find(({ state, isProtected }) => state === "InService" && !isProtected);
+        if (missingBase > 0 && outgoing !== undefined) outgoing.isOutgoing = true;
+    }
+
+    #launch({ AutoScalingGroupName, subnets, Tags, template }: Group, isSpot: boolean): void {
         const count = this.instances.length;
         const address = INSTANCE_ADDRESSES[count];
         const subnet = subnets[count % subnets.length];
@@ -191,6 +205,7 @@ export class AutoScalingGroup {
                 "aws:ec2launchtemplate:version": template.version,
             },
             launchTime: new Date(),
+            isSpot,
             booted: this.boot(launch),
             state: "Pending",
             since: Date.now(),
