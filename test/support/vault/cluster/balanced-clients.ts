@@ -24,7 +24,7 @@ const PAUSE_MS = 100;
 
 /** Returns whether this is a server's answer to a request that was under way while the leadership changed hands. */
 export function isHandOverRefusal({ status, text }: Refusal["response"]): boolean {
-    return status === 307 || (status === 500 && text.includes("active cluster node not found"));
+    return status === 307 || /active cluster node not found|no active Vault instance found/.test(text);
 }
 
 /** Writes during the work with three clients. One connects anew for each write, and two keep their connections. */
