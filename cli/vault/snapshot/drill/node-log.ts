@@ -8,6 +8,7 @@ const MAX_LINE_LENGTH = 300;
 /** The message that Vault and OpenBao log when they cannot open restored data. */
 const RESTORE_FAILED = /raft snapshot restore failed/;
 const RESTORE_BEGUN = /applying snapshot/;
+const OUT_OF_ROOM = /no space left|quota exceeded|out of memory|cannot allocate memory/;
 
 export interface NodeLog {
     readonly add: (text: string) => void;
@@ -15,18 +16,21 @@ export interface NodeLog {
     readonly excerpt: () => string;
     readonly hasFailedRestore: () => boolean;
     readonly hasBegunRestore: () => boolean;
+    /** Whether the server has run out of disk space or memory. */
+    readonly lacksRoom: () => boolean;
     /** Returns a warning if the logged server version is newer than the tested ones. */
     readonly versionWarning: () => string | undefined;
 }
 
 export function createNodeLog(secrets: readonly string[]): NodeLog {
     let logTail = "";
-    let [hasBegunRestore, hasFailedRestore] = [false, false];
+    let [hasBegunRestore, hasFailedRestore, lacksRoom] = [false, false, false];
     let versionMatch: RegExpExecArray | null = null;
     return {
         add: (chunk) => {
             logTail = (logTail + chunk).slice(-MAX_BUFFER_LENGTH);
             hasBegunRestore ||= RESTORE_BEGUN.test(logTail);
+            lacksRoom ||= OUT_OF_ROOM.test(logTail);
             hasFailedRestore ||= RESTORE_FAILED.test(logTail);
             versionMatch ??= /Version: (OpenBao|Vault) v(\d+\.\d+\.\d+)\D/.exec(logTail);
         },
@@ -42,6 +46,7 @@ export function createNodeLog(secrets: readonly string[]): NodeLog {
         },
         hasFailedRestore: () => hasFailedRestore,
         hasBegunRestore: () => hasBegunRestore,
+        lacksRoom: () => lacksRoom,
         versionWarning: () =>
             untestedVersionWarning(
                 versionMatch?.[1] === "Vault" ? "vault" : "openbao",

@@ -230,6 +230,11 @@ function unexpectedExitError(exitStatus: string, log: NodeLog): Error {
 }
 
 function restoreFailedError(log: NodeLog): Error {
+    if (log.lacksRoom())
+        return new SnapshotRefused(
+            `The drill's server ran out of disk space or memory. The snapshot is untested.${quoteLog(log)}`,
+            "Raise `drill.storage` or `drill.memory` of VaultBackup, or make room on this machine.",
+        );
     return new DrillFailed(
         `The drill's server accepted the snapshot, but cannot decrypt or load its data.${quoteLog(log)}`,
         "Check the server's log, and that the drill runs the same product and version as the cluster.",

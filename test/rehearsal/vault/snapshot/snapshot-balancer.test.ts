@@ -321,7 +321,7 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
                 const foreign = await run(
                     (await cluster.leader()).url,
                     "restore",
-                    "latest",
+                    manifest.replaceAll(/^.*\/|\.snap\.json$/g, ""),
                     "--confirm",
                     "main",
                 );

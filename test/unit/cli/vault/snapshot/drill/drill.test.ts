@@ -223,6 +223,7 @@ test("the drill fails as soon as the server logs a failed restore", async () => 
 
 test.each([
     ["SIGKILL", "applying snapshot", /ran out of memory.*drill\.memory/s, false],
+    ["SIGTERM", "applying snapshot: no space left on device", /drill\.storage/, false],
     ["SIGTERM", "", /exited unexpectedly/, false],
     ["SIGTERM", "applying snapshot", /cannot decrypt or load/, true],
 ])("a server that ends with %s, having logged %j, fails with %s", async (signal, line, reason, isBad) => {
