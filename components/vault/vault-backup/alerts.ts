@@ -14,7 +14,7 @@ import type { BackupSettings } from "./settings";
  * CronJob gets two alerts: one fires if its last success is too old, the other if no success is known.
  */
 export function buildBackupAlertGroups(
-    settings: BackupSettings,
+    settings: Omit<BackupSettings, "folder">,
     names: ObjectNames,
     alerts: AlertRuleArgs,
 ): readonly AlertGroup[] {
@@ -75,7 +75,10 @@ interface MonitoredJob {
     readonly unknownSummary: string;
 }
 
-function buildJobAlerts({ namespace, alertName }: BackupSettings, monitored: MonitoredJob): AlertGroup {
+function buildJobAlerts(
+    { namespace, alertName }: Pick<BackupSettings, "namespace" | "alertName">,
+    monitored: MonitoredJob,
+): AlertGroup {
     const { job, alert, severity, maxAgeSeconds } = monitored;
     const lastSuccessTime = selectSeries("kube_cronjob_status_last_successful_time", namespace, {
         cronjob: job,

@@ -13,7 +13,9 @@ export const EXISTING_BACKUP = {
 };
 
 export async function exportBackup(stack: string, changes: object): Promise<readonly ExportedResource[]> {
-    const declare = () => void new VaultBackup("backup", { ...EXISTING_BACKUP, ...changes });
+    const declare = () => {
+        new VaultBackup("backup", { ...EXISTING_BACKUP, ...changes });
+    };
     const deployed = (await deploy(declare, { stack })).resources;
     const type = "portcullis:index:VaultBackup";
     const parent = `urn:pulumi:${stack}::project::${type}::backup`;

@@ -92,6 +92,8 @@ test("without the state, the folder must be given", async () => {
 
 test("to adopt a bucket after a lost state, the folder must be given", async () => {
     const { certificatePem } = await currentAuthority();
-    const adopt = () => void new VaultBackup("backup", backup(certificatePem, { adopt: true }));
+    const adopt = () => {
+        new VaultBackup("backup", backup(certificatePem, { adopt: true }));
+    };
     await expect(deploy(adopt)).rejects.toThrow("clusterName: With adopt");
 });
