@@ -4,7 +4,12 @@
  */
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
 import { saveSnapshot, type SaveEvent } from "../../../provider/vault/snapshot/save";
-import { listSnapshots, type StoredSnapshot } from "../../../workloads/vault/snapshot-jobs/catalogue";
+import {
+    getDrillResult,
+    getSavedTime,
+    listSnapshots,
+    type StoredSnapshot,
+} from "../../../workloads/vault/snapshot-jobs/catalogue";
 import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
 import { findSnapshotToCheck, verifySnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
 import { createMetricsReporter } from "./metrics";
@@ -55,9 +60,10 @@ export async function list(flags: BucketFlags): Promise<void> {
                 listSnapshots(store, toSnapshotLocation(flags)),
             );
             const now = Date.now();
-            const getAgeMs = ({ lastModified }: StoredSnapshot): number => now - lastModified.getTime();
+            const getAgeMs = (snapshot: StoredSnapshot): number => now - getSavedTime(snapshot);
+            const formatDrill = (result?: string): string => (result ? `  drill: ${result}` : "");
             const formatLine = (snapshot: StoredSnapshot): string =>
-                `${snapshot.id}  ${formatSize(snapshot.size).padStart(9)}  ${formatAge(getAgeMs(snapshot))} ago${snapshot.drill ? `  drill: ${snapshot.drill.result}` : ""}\n`;
+                `${snapshot.id}  ${formatSize(snapshot.size).padStart(9)}  ${formatAge(getAgeMs(snapshot))} ago${formatDrill(getDrillResult(snapshot))}\n`;
             const clusters = groupByCluster(good);
             const text = [
                 ...clusters.flatMap(({ newest, snapshots }) => [
@@ -80,7 +86,7 @@ export async function list(flags: BucketFlags): Promise<void> {
                     clusterId,
                     address,
                     savedBy,
-                    drill: snapshot.drill?.result,
+                    drill: getDrillResult(snapshot),
                 };
             });
             return {
@@ -131,7 +137,7 @@ export async function prune(flags: PruneFlags): Promise<void> {
             const droppedIds = drop.map(({ id }) => id);
             return {
                 json: { kept: keep.length, [dryRun ? "wouldDelete" : "deleted"]: droppedIds },
-                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} snapshots; ${keep.length} stay.\n`,
+                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} of ${droppedIds.length + keep.length} snapshots.\n`,
             };
         }),
     );

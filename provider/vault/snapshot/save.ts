@@ -145,6 +145,7 @@ async function saveFromNode(
         address: new URL(options.vault.address).origin,
         nodes: [...archive.nodes],
         savedBy: location.savedBy,
+        previous: written && (written.lastGood?.at ?? ""),
         serverVersion: health.version,
         size: archive.size,
         sha256: archive.sha256,

@@ -28,6 +28,8 @@ export interface Drill extends Pick<Receipt, "at"> {
 export interface StoredSnapshot extends SnapshotName, StoredObject {
     readonly manifest: Manifest;
     readonly drill: Drill | undefined;
+    /** Whether the archive was written after its manifest. It was then copied, or changed. */
+    readonly isRewritten: boolean;
 }
 
 export interface Catalogue {
@@ -83,7 +85,14 @@ export function buildCatalogue(objects: readonly ReadObject[], location: Snapsho
         else {
             const receipts = [receiptKey(location, name.id), folderReceiptKey(location)];
             const [own, shared] = receipts.map((key) => byKey.get(key));
-            good.push({ ...name, ...object, manifest, drill: findLastDrill(name.id, own, shared) });
+            const isRewritten = object.lastModified > manifestObject.lastModified;
+            good.push({
+                ...name,
+                ...object,
+                manifest,
+                isRewritten,
+                drill: findLastDrill(name.id, own, shared),
+            });
         }
     }
     return { good: good.sort(newestFirst), incomplete, damaged, orphans };
@@ -114,6 +123,11 @@ function findLastDrill(id: string, own?: ReadObject, shared?: ReadObject): Drill
 /** A drill that passed says nothing about an archive that was written again since. */
 export function isKnownGood({ drill, lastModified }: StoredSnapshot): boolean {
     return drill?.result === "passed" && drill.lastModified >= lastModified;
+}
+
+/** Returns the result of the last drill, unless that is a pass which no longer counts. */
+export function getDrillResult(snapshot: StoredSnapshot): Drill["result"] | undefined {
+    return snapshot.drill?.result === "passed" && !isKnownGood(snapshot) ? undefined : snapshot.drill?.result;
 }
 
 /** Compares by modification time, then as `newestNameFirst` does. */

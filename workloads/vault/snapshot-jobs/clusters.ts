@@ -1,4 +1,5 @@
 /** Tells apart the clusters that have saved snapshots to one folder, and finds the one that a command is for (docs/adr/0010). */
+import { isLoopback } from "../../../provider/shared/https/no-proxy";
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import type { Manifest } from "../../../provider/vault/snapshot/manifest";
 import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
@@ -31,10 +32,14 @@ export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly C
     const groups = new Set<Group>();
     for (const snapshot of [...snapshots].sort(lastSavedFirst).reverse()) {
         const { clusterId, savedBy, address, nodes = [] } = snapshot.manifest;
-        const places = new Set(address === undefined ? nodes : [address, ...nodes]);
+        // A forwarded port leads to one server today, and to another tomorrow.
+        const isOwn =
+            address !== undefined &&
+            !(nodes.length > 0 && URL.canParse(address) && isLoopback(new URL(address)));
+        const places = new Set(isOwn ? [address, ...nodes] : nodes);
         let joined: Group = { clusterId, savedBy, places, snapshots: [snapshot] };
         for (const group of groups) {
-            if (!isSameCluster(group, joined)) continue;
+            if (!isSameCluster(group, joined, snapshot.manifest)) continue;
             groups.delete(joined);
             group.savedBy ??= joined.savedBy;
             group.snapshots = group.snapshots.concat(joined.snapshots);
@@ -46,13 +51,18 @@ export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly C
     return [...groups].flatMap(toCluster).sort((a, b) => lastSavedFirst(a.newest, b.newest));
 }
 
-/** Snapshots that have only the id are continued by the first snapshot of a later release, but never continue it. */
-function isSameCluster(earlier: Group, later: Group): boolean {
+/**
+ * Snapshots that have only the id are continued by the one that names their last as its previous. A server that was
+ * restored from them names an earlier one. Without a canary, the first snapshot of a later release continues them.
+ */
+function isSameCluster(earlier: Group, later: Group, { previous }: Manifest): boolean {
     if (earlier.clusterId !== later.clusterId) return false;
     if (earlier.savedBy !== undefined && later.savedBy !== undefined)
         return earlier.savedBy === later.savedBy;
-    if (earlier.places.size === 0) return later.snapshots.length === 1;
-    return [...later.places].some((place) => earlier.places.has(place));
+    if (earlier.places.size > 0) return [...later.places].some((place) => earlier.places.has(place));
+    const last = earlier.snapshots.at(-1)?.manifest;
+    if (previous === undefined || last?.canary === undefined) return later.snapshots.length === 1;
+    return previous === last.savedAt;
 }
 
 function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[] {
@@ -61,11 +71,11 @@ function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[]
     return newest === undefined ? [] : [{ clusterId, savedBy, addresses, snapshots, newest }];
 }
 
-/** Returns the clusters that a backup has saved. Before its first save, those are the ones that no other has saved. */
+/** Returns the clusters that a backup has saved. Before its first save, those of releases up to 0.6.0 may be its own. */
 function listCandidates(clusters: readonly Cluster[], savedBy: string | undefined): readonly Cluster[] {
     if (savedBy === undefined) return clusters;
     const own = clusters.filter((cluster) => cluster.savedBy === savedBy);
-    return own.length > 0 ? own : clusters.filter((cluster) => cluster.savedBy === undefined);
+    return own.length > 0 ? own : clusters.filter(({ addresses }) => addresses.size === 0);
 }
 
 /** Returns whether `later` is saved by the backup that saved `earlier`, or else at its address and not by turns. */
@@ -110,6 +120,11 @@ export function findClusterToPrune(
     savedBy: string | undefined,
 ): CurrentCluster {
     const own = clusters.filter((cluster) => savedBy === undefined || cluster.savedBy === savedBy);
+    if (own.length === 0 && clusters.length > 0)
+        return {
+            cluster: undefined,
+            notice: `Nothing is pruned: ${savedBy ?? ""} has saved no snapshot here.`,
+        };
     if (!isAmbiguous(own)) return { cluster: own[0], notice: undefined };
     const notice = `Nothing is pruned, as the number to keep may be meant for any of these: ${describeClusters(own)}. ${NAME_REMEDY}`;
     return { cluster: undefined, notice };

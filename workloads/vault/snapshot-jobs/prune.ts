@@ -25,7 +25,8 @@ export interface PruneSelection {
 /**
  * Selects the snapshots of a cluster that stay: the newest `keepLast` by modification time, and by the time in the
  * name. Neither time is reliable alone: copying an object resets its modification time, and the uploader can choose any
- * name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not failed any.
+ * name. The last one that passed a drill stays too, as do the last that had a drill, and one that has neither failed any
+ * nor been written again.
  */
 export function selectRetained({ snapshots }: Cluster, keepLast: number): ReadonlySet<StoredSnapshot> {
     const newest = [newestFirst, newestNameFirst].flatMap((order) =>
@@ -37,6 +38,9 @@ export function selectRetained({ snapshots }: Cluster, keepLast: number): Readon
             snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed"),
             snapshots.find(({ drill }) => drill !== undefined),
             [...newest, ...snapshots].find(({ drill }) => drill?.result !== "failed"),
+            [...newest, ...snapshots].find(
+                ({ drill, isRewritten }) => drill?.result !== "failed" && !isRewritten,
+            ),
         ].filter((snapshot) => snapshot !== undefined),
     );
     // A snapshot from another address may need an older one, with the same nodes, to count as this cluster's.

@@ -6,7 +6,7 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import {
     getSavedTime,
-    isKnownGood,
+    getDrillResult,
     listSnapshots,
     type Catalogue,
 } from "../../../../workloads/vault/snapshot-jobs/catalogue";
@@ -181,9 +181,7 @@ function checkDrills(
         drillJob === undefined ? withoutJob : `Run the drill job, and read its log: see ${JOB_PAGE}.`;
     const drills = (cluster?.snapshots ?? []).flatMap((snapshot) => {
         const { id, savedAt, drill } = snapshot;
-        return drill && (drill.result !== "passed" || isKnownGood(snapshot))
-            ? [{ ...drill, id, savedAt }]
-            : [];
+        return drill && getDrillResult(snapshot) ? [{ ...drill, id, savedAt }] : [];
     });
     const [newest] = drills;
     if (newest === undefined)

@@ -4,6 +4,7 @@ import { requireUnsealed } from "./health";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { restoreSnapshot, type RestoreEvent } from "./restore";
 import { checkSnapshotFile, restoreFile } from "./restore-file";
+import { describeOrigin } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { ask } from "../../../shared/terminal/questions";
 import { formatSize, type Reporter } from "../../../shared/terminal/report";
@@ -21,7 +22,7 @@ export async function restore(snapshotName: string, flags: RestoreFlags & Bucket
             const snapshot = await findSnapshot(store, toSnapshotLocation(flags), snapshotName);
             const { key, manifest } = snapshot;
             const { id, cluster, savedAt, size } = manifest;
-            const subject = `${vault.address} with the snapshot ${id} of ${cluster}: ${savedAt}, ${formatSize(size)}`;
+            const subject = `${vault.address} with the snapshot ${id} of ${cluster}: ${savedAt}, ${formatSize(size)}, from ${describeOrigin(manifest)}`;
             if (!(await confirmName(flags, subject, cluster))) {
                 throw invalidSettingError(
                     "--confirm",

@@ -9,6 +9,8 @@ import { fillFolder, idOf, PROD, recordDrill, STAGING } from "../../../workloads
 
 const savedBy = "backup-project-prod";
 const ORIGINS = {
+    o: { clusterId: "prod" },
+    z: { clusterId: "staging" },
     P: { ...PROD, savedBy },
     N: { ...PROD, savedBy, clusterId: "new" },
     S: { ...STAGING, savedBy: "backup-project-staging" },
@@ -46,7 +48,8 @@ test.each([
     ["SSSP", `ok: The newest snapshot, ${idOf(4)}`],
     ["PSSS", `attention: The newest snapshot, ${idOf(1)}`],
     ["SSSS", "attention: The bucket has no snapshot of this backup"],
-    ["psss", "attention: The folder has snapshots of 2 clusters"],
+    ["ssss", "attention: The bucket has no snapshot of this backup"],
+    ["ozzz", "attention: The folder has snapshots of 2 clusters"],
     ["PPPN", `ok: .* taken the place of another.* ${idOf(3)} of the cluster prod`],
 ])("after the saves %s: %s", async (history, finding) => {
     expect((await check(await fillFolder(history, ORIGINS)))[0]).toMatch(new RegExp(`^${finding}`));

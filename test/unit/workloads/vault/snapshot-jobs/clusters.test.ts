@@ -21,6 +21,11 @@ const ORIGINS = {
     // Production through a tunnel, and with new nodes.
     t: { ...PROD, address: "https://127.0.0.1:8200" },
     u: { ...PROD, nodes: ["p3"] },
+    // The restored server through the same tunnel.
+    v: { ...PROD, address: "https://127.0.0.1:8200", nodes: ["s1"] },
+    // With a canary: production after its save of the second day, and a server that was restored from that snapshot.
+    Q: { ...PROD, savedBy: "prod", previous: "2026-01-02T00:00:00.000Z" },
+    R: { ...STAGING, clusterId: "prod", savedBy: "staging", previous: "2026-01-01T00:00:00.000Z" },
     // As release 0.6.0 and earlier saved them.
     o: { clusterId: "prod" },
     z: { clusterId: "staging" },
@@ -47,6 +52,9 @@ describe("prune", () => {
         ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
         ["its own, beside a restored cluster that an old release saves", "Poo", "prod", [1, 2, 3]],
         ["another cluster's old manifests, but not its own", "oozzS", "staging", [1, 2, 5]],
+        ["the original's old manifests, if the restored server saves first", "ooRR", "staging", [1, 2, 4]],
+        ["none of its own old manifests, if the restored server saves first", "ooRQ", "prod", [3, 4]],
+        ["the original's, beside a restored server behind the same tunnel", "ttvv", undefined, [1, 2, 4]],
         ["only the newest of one cluster, however it was saved", "optuP", undefined, [5]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
@@ -110,6 +118,16 @@ describe("prune", () => {
         expect(await listDays(store)).toContain(1);
     });
 
+    test("keeps a snapshot that was not written again, beside a newer one that was", async () => {
+        const store = await fill("ppp");
+        const key = `vault/${idOf(3)}.snap`;
+        const archive = store.objects.get(key) ?? Buffer.of();
+        await store.delete([key]);
+        store.objects.set(key, archive);
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([2, 3]);
+    });
+
     test("does not count a damaged snapshot, and leaves it", async () => {
         const store = await fill("ppp");
         await store.put(`vault/${idOf(3)}.snap.json`, "{}");
@@ -129,13 +147,16 @@ describe("prune", () => {
 });
 
 describe("latest", () => {
-    test.each(["ps", "pn", "PN", "pc", "PC", "oz"])("is refused for a restore after %s", async (history) => {
-        const store = await fill(history);
-        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
-            new RegExp(`${idOf(2)} of the cluster .*; ${idOf(1)} of the cluster prod`),
-        );
-        expect((await findSnapshot(store, LOCATION, idOf(1))).manifest.clusterId).toBe("prod");
-    });
+    test.each(["ps", "pn", "PN", "pc", "PC", "oz", "tv", "oQ"])(
+        "is refused for a restore after %s",
+        async (history) => {
+            const store = await fill(history);
+            await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
+                new RegExp(`${idOf(2)} of the cluster .*; ${idOf(1)} of the cluster prod`),
+            );
+            expect((await findSnapshot(store, LOCATION, idOf(1))).manifest.clusterId).toBe("prod");
+        },
+    );
 
     test.each(["opt", "Ptp", "puP", "tup"])("is the one cluster's newest after %s", async (history) => {
         expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
@@ -173,8 +194,8 @@ describe("latest", () => {
         await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
     });
 
-    test("to check is never another backup's", async () => {
-        await expect(findToCheck(await fill("SS"), "prod")).rejects.toThrow("that prod saved");
+    test.each(["SS", "ss"])("to check is never another backup's, after %s", async (history) => {
+        await expect(findToCheck(await fill(history), "prod")).rejects.toThrow("that prod saved");
     });
 
     test.each(["PSS", "PCC"])(
