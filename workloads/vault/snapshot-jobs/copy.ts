@@ -87,7 +87,10 @@ export async function copySnapshots(options: CopyOptions): Promise<CopyResult> {
             await writeReceipt(target, location, { snapshot: id, at: drill.at, result: "passed" });
     }
     if (refusal !== undefined) throw refusal;
-    for (const cluster of active) requireNoNewerDamage(catalogue, cluster);
+    for (const cluster of active) {
+        const copiedBefore = cluster.snapshots.find(({ id }) => copies.some((copy) => copy.id === id));
+        requireNoNewerDamage(catalogue, cluster, copiedBefore?.savedAt ?? new Date(0));
+    }
     return { copied, newest: active.map(({ newest }) => newest) };
 }
 

@@ -82,6 +82,14 @@ describe("copying", () => {
         await expect(copyTo(new MemoryStore())).rejects.toThrow("does not match its manifest");
     });
 
+    test("fails once for an earlier snapshot that was cut short", async () => {
+        const target = new MemoryStore();
+        store.objects.set(older.key, archive.subarray(1));
+        await expect(copyTo(target)).rejects.toThrow("does not match its manifest");
+        expect([...target.objects.keys()]).toEqual(listKeys(newer));
+        await copyTo(target);
+    });
+
     test("fails if there is nothing to copy", async () => {
         store.objects.clear();
         await expect(copyTo(new MemoryStore())).rejects.toThrow("no good snapshot");
