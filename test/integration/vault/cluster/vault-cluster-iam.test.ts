@@ -1,6 +1,9 @@
 /** The nodes' policy on a server that enforces it: what their programs call succeeds, the rest is denied, nothing is spare. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -235,24 +238,37 @@ describe("the nodes' policy, enforced", function () {
         }
 
         describe("find its peers", () => {
-            /** Starts a server that looks for the group's instances, and ends it as soon as it has logged this. */
+            /** Starts a server that looks for the group's instances, and ends it as soon as it has logged or called this. */
             const looking = async (name: string, logged: RegExp): Promise<void> => {
                 const terms = [
                     ...["provider=aws", `region=${REGION}`, "addr_type=private_v4"],
                     ...[`tag_key=${JOIN_TAG}`, `tag_value=${account.own.group}`],
                     `endpoint=${account.moto.url}`,
                 ].join(" ");
+                // The mock invents the peer's address, so a proxy keeps the call on loopback.
+                let called = "";
+                const proxy = createServer(({ url = "" }, response) => {
+                    called += `called ${url}\n`;
+                    response.writeHead(503).end();
+                });
+                await once(proxy.listen(0, "127.0.0.1"), "listening");
+                const { port } = proxy.address() as AddressInfo;
                 const server = await startSingleNode({
                     program: bao,
                     directory: join(directory, name),
-                    environment: asRole(),
+                    environment: {
+                        ...asRole(),
+                        HTTP_PROXY: `http://127.0.0.1:${port}`,
+                        NO_PROXY: "localhost",
+                    },
                     join: `retry_join {\n    auto_join = "${terms}"\n    auto_join_scheme = "http"\n  }`,
                 });
                 try {
                     await pollUntil(`the server tells ${logged.source}`, LIMIT, () =>
-                        logged.test(server.log()),
+                        logged.test(server.log() + called),
                     );
                 } finally {
+                    proxy.close();
                     await server.end("SIGKILL");
                 }
             };
@@ -268,7 +284,7 @@ describe("the nodes' policy, enforced", function () {
                 };
                 const address = Reservations[0]?.Instances[0]?.PrivateIpAddress ?? "";
                 assert.match(address, /^\d+\.\d+\.\d+\.\d+$/);
-                await looking("joins", new RegExp(`join.*http://${address.replaceAll(".", "\\.")}:8200`));
+                await looking("joins", new RegExp(`called http://${address.replaceAll(".", "\\.")}:8200`));
             });
 
             it("and not without it", async () => {

@@ -437,7 +437,11 @@ describe("with signed files", () => {
                 'set it to ["apps.example.org","vault.example.org"]',
             );
             const { changes } = await stack.preview(
-                program({ ...fewer, ...permit("apps.example.org", "vault.example.org") }),
+                program({
+                    ...fewer,
+                    ...permit("apps.example.org", "vault.example.org"),
+                    issuer: { allowLockout: "from-c3b51403" },
+                }),
             );
             expect(changes.filter(({ name }) => name.startsWith("main-authority"))).toEqual([]);
             await expect(stack.preview(program({ domains: ["example.net"] }))).rejects.toThrow(
