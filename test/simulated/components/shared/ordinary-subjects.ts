@@ -67,6 +67,7 @@ export const REFUSED: Readonly<Record<string, string>> = {
     "^VaultBackup\\.copyTo(\\.(bucketName|kmsKeyArn))?$": "The second bucket and its key are protected.",
     "^VaultCluster\\.privateZoneId$": "Clients need the record, so it is protected.",
     "^VaultAccess\\.workloads\\.\\*\\.mount$": "Workloads would have to sign in at another path.",
+    "^FederatedCredentials\\.guard(\\.targets)?$": "Losing them ends a protection.",
     "^VaultCluster\\.product$": "Vault and OpenBao cannot share a Raft cluster.",
     "^VaultCluster\\.clusterName$": "It names the group of nodes, which hold the data.",
     "^FederatedCredentials\\.(saml\\.name|roles\\.\\*\\.path)$":
@@ -83,6 +84,7 @@ export const LOCKOUTS: Readonly<Record<string, string>> = {
     "^VaultAccess\\.(oidc|groups|workloads)\\b":
         "They decide where people and workloads sign in, and with what.",
     "^(CertIssuers|VaultBackup)\\..*\\.(caBundle|servers)\\b": "They decide which CAs verify the server.",
+    "^VaultCluster\\.egressCidrs$": "The nodes may need what they no longer reach.",
     "^VaultPki\\.(authMount|certManager|role)": "Every client must be set up again.",
 };
 
@@ -127,8 +129,10 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "They decide whose tokens are accepted, so another value is refused as a lock-out.",
     "^VaultAccess\\.(address|.*\\.caBundle): example-access":
         "The record is only written once all settings are validated.",
-    "^VaultCluster\\.image\\.(id|owner|name): .*(architecture|blockDeviceMappings) is unknown":
-        "They are properties of the image.",
+    "^VaultCluster\\.image\\.(id|owner|name): .*(architecture|blockDeviceMappings|release\\.content) is unknown":
+        "They are properties of the image, or a digest of its volumes.",
+    "^VaultCluster\\.egressCidrs\\.\\*: .*\\.cidrIpv4 is unknown":
+        "It is the rule's range, but replacing the only one is refused as a lock-out.",
     "^VaultCluster\\.(subnets|subnetIds|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
         "Whether an upgrade is started, or started again, depends on what running nodes have (docs/adr/0028).",
 };

@@ -198,7 +198,8 @@ describe("a record that comes back without an id", () => {
                 { guard: { breakGlass: ["arn:aws:iam::*:role/rescue"], targets } },
                 "example",
             );
-        const [guarded, unguarded] = [declare({ all: "111111111111" }), declare({})];
+        const shop = { shop: "222222222222" };
+        const [guarded, unguarded] = [declare({ ...shop, all: "111111111111" }), declare(shop)];
         const skipAnchor = async (program: () => unknown, before = EMPTY_STATE) => {
             const skipping = () => {
                 dropRecordId(false, getAnchorName("example"));
