@@ -222,7 +222,8 @@ describe("You already have a Vault", function () {
         assert.deepEqual(await listAdditions(), []);
         const { Contents = [] } = await store.client.send(new ListObjectsV2Command({ Bucket }));
         const snapshots = Contents.flatMap(({ Key = "" }) => (Key.endsWith(".snap") ? [Key] : []));
-        assert.match(snapshots[0] ?? "", /^backup-[\w-]+\/\d{8}T\d{6}Z-\d+\.snap$/);
-        assert.deepEqual(snapshots.slice(1), [TEAM_FILE]);
+        const [team, ...own] = snapshots.sort((a, b) => Number(b === TEAM_FILE) - Number(a === TEAM_FILE));
+        assert.equal(team, TEAM_FILE);
+        assert.match(own.join(), /^backup-[\w-]+\/\d{8}T\d{6}Z-\d+\.snap$/);
     });
 });

@@ -116,6 +116,8 @@ export class VaultPlatform {
             },
             environment: {
                 INTERMEDIATE_PASSPHRASE: KEY_FILE_PASSPHRASE,
+                // The administrator deploys from a machine that keeps the snapshot before an upgrade.
+                CI: "false",
                 VAULT_CLIENT_CERT: join(this.folder, "administrator.pem"),
                 VAULT_CLIENT_KEY: join(this.folder, "administrator-key.pem"),
                 PORTCULLIS_AWS_RECORD: this.record,

@@ -66,6 +66,7 @@ describe("a ProductionVault of an earlier release", function () {
         writeFiles(folder, { ...HOLDER_FILES, "ada.pem": ada.certificatePem, "ben.pem": ben.certificatePem });
         writeFiles(directory, { "key.pem": ada.privateKeyPem });
         const environment = {
+            CI: "false",
             VAULT_CLIENT_CERT: join(folder, "ada.pem"),
             VAULT_CLIENT_KEY: join(directory, "key.pem"),
         };
