@@ -125,14 +125,17 @@ describe("FederatedCredentials under Pulumi's options", function () {
 
     it("keeps the state valid if a role fails in the update that detaches the guard", async () => {
         const breakGlass = ["arn:aws:iam::*:role/rescue"];
-        const federate = (roles: Record<string, typeof plan>, targets: Record<string, string>) =>
-            toProgram(() => new FederatedCredentials("ci", { oidc, roles, guard: { breakGlass, targets } }));
+        const federate = (roles: Record<string, typeof plan>, targets: Record<string, string>, more = {}) =>
+            toProgram(
+                () =>
+                    new FederatedCredentials("ci", { oidc, roles, guard: { breakGlass, targets }, ...more }),
+            );
         const stack = await open(federate({ plan }, { all: "111111111111" }), { environment });
         await stack.up();
         isCreationDenied = true;
-        const program = federate({ plan, audit: plan }, {});
+        const program = federate({ plan, audit: plan }, {}, { allowLockout: "from-89934f0f" });
         const { message } = await failureOf(stack.up({ program, continueOnError: true }));
-        assert.doesNotMatch(message, /integrity/);
+        assert.doesNotMatch(message, /integrity|end a protection/);
         isCreationDenied = false;
         assert.equal((await stack.up({ program })).changes.create, 1);
     });

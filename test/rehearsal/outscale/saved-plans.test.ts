@@ -64,10 +64,9 @@ function testSavedPlans(scene: Scene): void {
             { authority: { ...EC, generation: 2 }, accessKeys: { ci: { lifetime: "60d" } } },
             {
                 authority: { ...EC, generation: 3 },
-                backupIpRanges: undefined,
                 bundles: { ada: { password: "purple-monkey-dishwasher-53", iterations: 10_000 } },
             },
-            { trustedSession },
+            { trustedSession, backupIpRanges: undefined },
         ];
         let change = {};
         for (const [index, edit] of edits.entries()) {
