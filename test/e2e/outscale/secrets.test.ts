@@ -76,7 +76,7 @@ describe("secrets on the real engine", function () {
             skipWherePlain(this);
             const [backup, network, caller, name] = [
                 "203.0.113.177",
-                "10.171.100.4",
+                "10.171.100.0",
                 "10.171.100.9",
                 "Hidden Person",
             ];
@@ -115,7 +115,7 @@ describe("secrets on the real engine", function () {
             const removal = await stack.up({ program: plain, diff: true, outputs: false });
             assert.match(removal.stdout + removal.stderr, /\n\s*- .*\[secret\]/);
             assertHidden(
-                [backup, network, "10.171.100.0", caller, name],
+                [backup, network, caller, name],
                 [
                     ["the preview's output", toldBy(preview)],
                     ["the first update's output", toldBy(first)],

@@ -171,6 +171,8 @@ describe("the live status, if one call fails", function () {
                 assert.ok(calls.length > 0, `${key} makes no call.`);
                 for (const call of calls) {
                     made.add(call.name);
+                    // All three findings list the folder, but only the drill's rests on a receipt.
+                    if (call.key.includes(".snap.drill.json") && probe.topic !== "restore") continue;
                     for (const [name, failure] of Object.entries(listFailures(call))) {
                         const { result } = await replay.fail(call, failure, check);
                         const finding = result.get(key) ?? assert.fail(`${key} is missing.`);
