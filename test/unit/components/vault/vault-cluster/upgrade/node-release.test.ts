@@ -34,6 +34,7 @@ const declare =
                 plan,
                 image: image as unknown as NodeInputs["image"],
                 userData: pulumi.output(JSON.stringify(plan.settings)),
+                volumes: pulumi.output([]),
                 volumeKeyArn: undefined,
             },
             {
