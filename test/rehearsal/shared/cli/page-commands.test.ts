@@ -159,7 +159,12 @@ describe("the pages' commands", function () {
         before(async function () {
             at = foundOrSkip(this, await snapshotGround());
             symlinkSync(at.program.command, join(programs, "bao"));
-            environment = { ...at.environment, HOME: at.directory, AWS_EC2_METADATA_DISABLED: "true" };
+            environment = {
+                ...at.environment,
+                HOME: at.directory,
+                AWS_EC2_METADATA_DISABLED: "true",
+                PORTCULLIS_SNAPSHOT_PREFIX: "",
+            };
         });
         after(() => (at as SnapshotGround | undefined)?.close());
 

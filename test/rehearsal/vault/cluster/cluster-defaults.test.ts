@@ -180,6 +180,8 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
             ui: true,
             volumeSize: 8,
             audit: { enabled: false },
+            // This VPC has no routes.
+            assumeReachable: ["logs"],
             seal: { replicaRegions: ["eu-central-1"] },
             serverName: SERVER_NAME,
             clients: { cidrs: ["10.1.0.0/16"] },
