@@ -34,8 +34,6 @@ export { SdkProfile, type SdkProfileArgs } from "../provider/outscale/classes/sd
 export type { RecordedRule } from "../provider/outscale/rule/recorded-rule";
 export type {
     PresentedCertificateArgs,
-    /** @deprecated Use `PresentedCertificateArgs`. The old name clashes with `pki.ClientCertificateArgs`. */
-    PresentedCertificateArgs as ClientCertificateArgs,
     ProtectedIdentityArgs,
     SharedArgs,
 } from "../provider/outscale/classes/shared";

@@ -18,7 +18,6 @@ import { resolveUrn } from "./state/read-state";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";
 import type { WithDefaults } from "./arguments/schema";
-import { warnAboutFormerNames } from "./arguments/validate-args";
 import { watchSecrets } from "./arguments/secret-values";
 
 export interface ComponentKind {
@@ -92,7 +91,6 @@ export abstract class Component extends pulumi.ComponentResource {
     protected parseArgs<Args, Values>(args: Args, schema: z.ZodType<Values>): WithDefaults<Args, Values> {
         const { deployed } = this.__portcullis;
         watchSecrets(this, args);
-        warnAboutFormerNames(this, deployed.kind, args);
         return parseArgs(deployed, args, schema);
     }
 

@@ -5,7 +5,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../generated/component-arguments";
-import type { ArgumentSpec, ArgumentSpecs } from "../../components/shared/arguments/description";
+import type { ArgumentSpec } from "../../components/shared/arguments/description";
 import { findOmitter } from "../../components/shared/arguments/no-value";
 import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
@@ -72,7 +72,7 @@ export async function resolveArgs(
     };
     const args = await resolveEntries(inputs, context, (property) => ({
         path: property,
-        key: getKey(componentName, property, ARGUMENTS[componentName]),
+        key: `${componentName}.${property}`,
         schemaType: getOwnEntry(schema.resources[type]?.inputProperties, property),
         argumentSpec: getOwnEntry(ARGUMENTS[componentName], property),
         isSecret: false,
@@ -137,10 +137,6 @@ function isLeftOut(key: string, spec: ArgumentSpec | undefined, schemaType: Type
     return omitter === "plugin" || (omitter === "component" && schemaType?.plain === true);
 }
 
-function getKey(parentKey: string, name: string, specs: ArgumentSpecs | undefined): string {
-    return `${parentKey}.${getOwnEntry(specs, name)?.renamed ?? name}`;
-}
-
 function containsEmptyList(value: unknown): boolean {
     if (Array.isArray(value)) return value.length === 0 || value.some(containsEmptyList);
     return isPlainObject(value) && Object.values(value).some(containsEmptyList);
@@ -182,7 +178,7 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
         return resolveEntries(value, context, (name) => ({
             ...position,
             path: `${path}.${name}`,
-            key: getKey(position.key, name, argumentSpec?.of),
+            key: `${position.key}.${name}`,
             schemaType: getOwnEntry(properties, name),
             argumentSpec: getOwnEntry(argumentSpec?.of, name),
         }));

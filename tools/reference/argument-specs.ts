@@ -1,7 +1,7 @@
 /**
  * Generates the specs against which components validate their arguments at runtime. In a spec, `plain` forbids a Pulumi
- * output, `remedy` is the advice in error messages, and `renamed` is a deprecated argument's current name. `of` holds
- * an object's properties, `either` a union's variants, and `each` the entries of a list or map ("table").
+ * output, and `remedy` is the advice in error messages. `of` holds an object's properties, `either` a union's variants,
+ * and `each` the entries of a list or map ("table").
  */
 import type { ComponentInfo } from "./components";
 import type { Argument, Shape } from "./shape";
@@ -27,8 +27,7 @@ function buildSpecs(args: Readonly<Record<string, Argument>>, parentRemedy?: str
 }
 
 function buildSpec(name: string, argument: Argument, parentRemedy?: string): object {
-    const { shape, isRequired, isPlain, renamed } = argument;
-    if (renamed !== undefined) return { renamed };
+    const { shape, isRequired, isPlain } = argument;
     const remedy = argument.remedy ?? (isRequired ? parentRemedy : undefined);
     if (isRequired && remedy === undefined)
         throw new Error(`${name}: add a @remedy tag that tells users what to do if it is missing.`);

@@ -23,8 +23,6 @@ function compareObject(args: Arguments, schema: Schema, pathPrefix: string): rea
         const path = `${pathPrefix}${name}`;
         const argument = args[name];
         const property = schemaProperties[name];
-        // A deprecated name of a renamed argument is not compared with the schema.
-        if (argument?.renamed !== undefined) return [];
         if (argument === undefined) return [`only the provider accepts ${path}`];
         if (property === undefined) return [`only the class accepts ${path}`];
         const isWronglyOptional = !argument.isRequired && (schema.required?.includes(name) ?? false);

@@ -8,8 +8,6 @@ export interface TypedProperty extends Argument {
     readonly types: readonly ts.Type[];
     /** Whether its doc comment has the tag `@secret`. */
     readonly isSecret: boolean;
-    /** Whether its doc comment has the tag `@plainInSchema`. */
-    readonly isPlainInSchema?: boolean;
 }
 
 /** Describes an output by the type of its resolved value. */
@@ -33,10 +31,9 @@ export function readOutput(member: ts.PropertyDeclaration, { program, reader }: 
     return {
         shape: reader.readShape(type),
         isRequired: !possibleTypes.some(({ flags }) => (flags & ts.TypeFlags.Undefined) !== 0),
-        // The next three fields only apply to arguments.
+        // The next two fields only apply to arguments.
         isPlain: false,
         remedy: undefined,
-        renamed: undefined,
         comment: symbol === undefined ? "" : reader.readComment(symbol),
         types: [type],
         // For a secret output, the Java and C# generators set an option that components lack (pulumi/pulumi#11545).

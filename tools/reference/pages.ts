@@ -79,9 +79,7 @@ export function buildArgumentRows(
     args: Readonly<Record<string, Argument>>,
     pathPrefix: string,
 ): readonly (readonly string[])[] {
-    return Object.entries(args).flatMap(([name, { shape, isRequired, comment, renamed }]) => {
-        // Omit deprecated names. They still work, with a warning that gives the current name.
-        if (renamed !== undefined) return [];
+    return Object.entries(args).flatMap(([name, { shape, isRequired, comment }]) => {
         const path = `${pathPrefix}${name}`;
         const nameCell = isRequired ? `**\`${path}\`**` : `\`${path}\``;
         return [[nameCell, `\`${formatType(shape)}\``, formatCell(comment)], ...buildNestedRows(shape, path)];

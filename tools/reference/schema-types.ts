@@ -70,22 +70,19 @@ export class SchemaTypeConverter {
                 const propertyTypes = symbols.map((symbol) => this.#checker.getTypeOfSymbol(symbol));
                 const tags = symbols.flatMap((symbol) => symbol.getJsDocTags());
                 const isSecret = tags.some((tag) => tag.name === "secret");
-                const isPlainInSchema = tags.some((tag) => tag.name === "plainInSchema");
-                return [name, { ...argument, types: propertyTypes, isSecret, isPlainInSchema }];
+                return [name, { ...argument, types: propertyTypes, isSecret }];
             }),
         );
     }
 
-    /** Converts an object's properties, except functions and deprecated names, which only TypeScript supports. */
+    /** Converts an object's properties, except functions, which only TypeScript supports. */
     public convertObject(
         properties: Readonly<Record<string, TypedProperty>>,
         comment: string,
         site: UseSite,
     ): ObjectSpec {
         // Sort by name: for a union of objects, the compiler's order changes with edits to unrelated sources.
-        const sorted = Object.entries(properties)
-            .filter(([, { renamed }]) => renamed === undefined)
-            .sort(([left], [right]) => left.localeCompare(right));
+        const sorted = Object.entries(properties).sort(([left], [right]) => left.localeCompare(right));
         const supported = sorted.filter(([, { types }]) => !types.some((type) => this.#isFunction(type)));
         const omitted = sorted.filter((entry) => !supported.includes(entry)).map(([name]) => `\`${name}\``);
         const note = `Only in TypeScript, since it is a function: ${omitted.join(", ")}.`;
@@ -103,7 +100,7 @@ export class SchemaTypeConverter {
 
     #convertProperty(
         name: string,
-        { shape, types, comment, isSecret, isPlainInSchema }: TypedProperty,
+        { shape, types, comment, isSecret }: TypedProperty,
         site: UseSite,
     ): PropertySpec {
         const description = [comment, describeAllowedValues(shape, comment)]
@@ -112,7 +109,6 @@ export class SchemaTypeConverter {
         const propertySite = { ...site, name: `${site.name}${name.charAt(0).toUpperCase()}${name.slice(1)}` };
         return {
             ...this.#convertType(shape, types, propertySite),
-            ...(isPlainInSchema === true && { plain: true }),
             ...(description === "" ? {} : { description }),
             ...(isSecret ? { secret: true } : {}),
         };

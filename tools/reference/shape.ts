@@ -29,8 +29,6 @@ export interface Argument {
     readonly comment: string;
     /** The text of the `@remedy` tag: the advice to show if the argument is missing or has the wrong type. */
     readonly remedy: string | undefined;
-    /** For a deprecated argument, its current name: the first name in backticks in the `@deprecated` tag. */
-    readonly renamed: string | undefined;
 }
 
 const MAX_DEPTH = 8;
@@ -92,7 +90,7 @@ export class ShapeReader {
         );
     }
 
-    /** Merges a union's properties. Each is required if every variant requires it, or if it has `@required`. */
+    /** Merges a union's properties. Each is required if every variant requires it. */
     #mergeProperties(members: readonly ts.Type[], depth: number): Readonly<Record<string, Argument>> {
         const propertiesByVariant = members.map(
             (part) => new Map(part.getApparentProperties().map((property) => [property.name, property])),
@@ -105,15 +103,13 @@ export class ShapeReader {
                 const valueTypes = declaredTypes.flatMap((type) => this.#unwrap(type));
                 const findTag = (tag: string): string | undefined =>
                     symbols.map((symbol) => readTag(symbol, tag)).find((text) => text !== undefined);
-                const isRequiredByAll = symbols.length === members.length && !symbols.some(isOptional);
                 const comments = symbols.map((symbol) => this.readComment(symbol));
                 const argument: Argument = {
                     shape: this.#buildShape([...new Set(valueTypes)], depth + 1),
-                    isRequired: isRequiredByAll || findTag("required") !== undefined,
+                    isRequired: symbols.length === members.length && !symbols.some(isOptional),
                     isPlain: !declaredTypes.some(acceptsOutput) && findTag("eventual") === undefined,
                     comment: comments.find((text) => text !== "") ?? "",
                     remedy: findTag("remedy"),
-                    renamed: /`(\w+)`/.exec(findTag("deprecated") ?? "")?.[1],
                 };
                 return [name, argument];
             }),

@@ -20,8 +20,6 @@ export interface SamlTrustArgs {
      * refused if the program lacks one of the provider's signing keys or tags.
      */
     adoptArn?: string;
-    /** @deprecated It is called `adoptArn` now. */
-    adopt?: string;
     /**
      * Regions whose sign-in pages are accepted in addition to the global one. Default: all, so that people can still
      * sign in when one region is down.
@@ -55,8 +53,6 @@ export interface OidcTrustArgs {
      * program lacks one of the provider's client IDs or tags.
      */
     adoptArn?: string;
-    /** @deprecated It is called `adoptArn` now. */
-    adopt?: string;
 }
 
 /** A role that people can assume after signing in. */
@@ -78,8 +74,6 @@ export interface FederatedRoleArgs {
     permissionsBoundary?: pulumi.Input<string>;
     /** The longest session, from 1h to 12h. Default: "1h". */
     maxSessionDuration?: string;
-    /** @deprecated It is called `maxSessionDuration` now. */
-    maxSession?: string;
     /** The role's path in IAM, for example "/platform/". Default: "/". */
     path?: string;
     /** Patterns for session names, for example "*@example.org". Default: any. */

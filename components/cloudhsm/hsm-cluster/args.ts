@@ -12,15 +12,12 @@ export interface SignedClusterArgs {
     /**
      * The CA chain of the cluster's certificate, from its issuer up to the root: at most four certificates and 16 kB,
      * in any order. Clients need the same chain as `customerCA.crt`.
-     * @required
      * @remedy Set it to the certificate of the CA that signed the cluster's certificate, PEM, as a plain string.
      */
-    authority?: string;
-    /** @deprecated It is called `authority` now. */
-    issuer?: string;
+    authority: string;
 }
 
-/** `SignedClusterArgs` after the deprecated `issuer` has been renamed. */
+/** `SignedClusterArgs` at the stages where the cluster's certificate has another type, such as once it is known. */
 export interface SignedCluster<Certificate = string> {
     readonly cluster: Certificate;
     readonly authority: string;

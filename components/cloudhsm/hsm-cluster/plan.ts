@@ -44,8 +44,7 @@ export function planCluster(name: string, settings: ClusterSettings, now: Date):
     };
 }
 
-/** `authority` is optional only in the type, because of its former name. */
-function normalizeSigned({ cluster, authority = "" }: SignedClusterArgs): ClusterPlan["signed"] {
+function normalizeSigned({ cluster, authority }: SignedClusterArgs): ClusterPlan["signed"] {
     return {
         cluster:
             typeof cluster === "string"

@@ -186,12 +186,9 @@ export interface VaultIssuerArgs {
     /**
      * Vault's address, such as "https://vault.example.org:8200". It may end in a proxy's path prefix.
      *
-     * @required
      * @remedy Set it to Vault's address, such as "https://vault.example.org:8200".
      */
-    address?: pulumi.Input<string>;
-    /** @deprecated It is called `address` now. */
-    server?: pulumi.Input<string>;
+    address: pulumi.Input<string>;
     /**
      * Accepts an http:// address, over which anyone on the network path can read cert-manager's token or impersonate
      * Vault. A loopback address does not need it. Default: false.

@@ -30,7 +30,7 @@ export function buildVaultIssuer(
         metadata: { name, ...(namespace !== undefined && { namespace }) },
         spec: {
             vault: {
-                server: mapInput(address ?? "", formatServer),
+                server: mapInput(address, formatServer),
                 path,
                 ...(serverName !== undefined && { serverName }),
                 ...(vaultNamespace !== undefined && { namespace: vaultNamespace }),

@@ -131,8 +131,6 @@ export interface CertificateArgs {
     commonName?: pulumi.Input<string>;
     /** How long it is valid, at least "1h". Default: "2160h", or less if the issuer's limit is lower. */
     validity?: pulumi.Input<string>;
-    /** @deprecated It is called `validity` now. */
-    duration?: pulumi.Input<string>;
     /**
      * How long before its expiry the certificate is renewed, at least "5m". Default: the issuer's
      * `renewBeforePercentage`, or else when a third of its actual validity is left.

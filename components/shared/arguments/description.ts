@@ -17,8 +17,6 @@ export interface ArgumentSpec extends ValueSpec {
     readonly required?: true;
     /** Whether the value must be known in a preview, and so cannot be an output or a promise. */
     readonly plain?: true;
-    /** The argument's current name, if this is a deprecated name. */
-    readonly renamed?: string;
     /** The advice to show if the argument is missing or has the wrong type. */
     readonly remedy?: string;
 }

@@ -1,17 +1,10 @@
 /** Checks the names and types of a component's arguments at run time, for untyped programs and for outputs. */
-import type * as pulumi from "@pulumi/pulumi";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { ARGUMENTS } from "../../../generated/component-arguments";
 import type { ArgumentSpecs, ArgumentSpec, ValueSpec } from "./description";
-import { normalizeValue, type RenameReport } from "./normalize-args";
+import { normalizeValue } from "./normalize-args";
 import { isDeferred, isObject } from "./type-guards";
-import { warn } from "../warn";
-
-export function warnAboutFormerNames(component: pulumi.Resource, type: string, args: unknown): void {
-    for (const [path, currentName] of inspectArgs(type, args).renamed)
-        warn(`${type}: ${path} is now called \`${currentName}\`. The old name still works.`, component);
-}
 
 export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentSpecs } {
     const specs = ARGUMENTS[type];
@@ -19,16 +12,15 @@ export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentS
     return { kind: "object", of: specs };
 }
 
-/** Finds missing, unknown and wrongly typed arguments, and returns all arguments under their current names. */
-export function inspectArgs(type: string, args: unknown): RenameReport & { readonly normalized: unknown } {
-    const { of: specs } = describeArgs(type);
-    const renaming: RenameReport = { renamed: new Map(), failures: [] };
-    const normalized = normalizeValue(args, { kind: "object", of: specs }, "", renaming);
-    const { failures } = renaming;
+/** Finds missing, unknown and wrongly typed arguments, and returns all arguments without their nulls. */
+export function inspectArgs(type: string, args: unknown): { normalized: unknown; failures: CheckFailure[] } {
+    const spec = describeArgs(type);
+    const normalized = normalizeValue(args, spec);
+    const failures: CheckFailure[] = [];
     const reason = `${args === undefined ? "They are missing. " : ""}Give the arguments as one object.`;
-    if (isObject(normalized)) checkObject(normalized, specs, "", failures);
+    if (isObject(normalized)) checkObject(normalized, spec.of, "", failures);
     else failures.push({ property: "args", reason });
-    return { ...renaming, normalized };
+    return { normalized, failures };
 }
 
 function checkObject(
@@ -37,7 +29,7 @@ function checkObject(
     prefix: string,
     failures: CheckFailure[],
 ): void {
-    const currentNames = Object.keys(specs).filter((name) => specs[name]?.renamed === undefined);
+    const names = Object.keys(specs);
     for (const [name, argument] of Object.entries(specs)) {
         const item = value[name];
         const property = `${prefix}${name}`;
@@ -46,14 +38,14 @@ function checkObject(
             failures.push({ property, reason: `It is missing. ${argument.remedy ?? ""}`.trim() });
     }
     // Only suggest arguments that are unset. An argument that is already set was probably not misspelt.
-    const unsetNames = currentNames.filter((name) => value[name] === undefined);
+    const unsetNames = names.filter((name) => value[name] === undefined);
     for (const [name, item] of Object.entries(value)) {
-        if (item === undefined || currentNames.includes(name)) continue;
+        if (item === undefined || names.includes(name)) continue;
         // Unknown names from Python programs stay in snake case, so compare them without underscores.
         const suggestion = suggestName(name.replaceAll("_", ""), unsetNames);
         const advice =
             suggestion === undefined
-                ? `Remove it, or use one of: ${currentNames.join(", ")}.`
+                ? `Remove it, or use one of: ${names.join(", ")}.`
                 : `Did you mean \`${suggestion}\`?`;
         failures.push({ property: `${prefix}${name}`, reason: `Unknown argument. ${advice}` });
     }

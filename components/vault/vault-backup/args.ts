@@ -228,12 +228,9 @@ export interface DrillArgs {
      * "docker.io/openbao/openbao:2.7.2" or "docker.io/hashicorp/vault:2.0.1". The image needs a shell, which copies
      * `bao` or `vault` out of it, so openbao-distroless does not work.
      *
-     * @required
      * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.7.2".
      */
-    image?: pulumi.Input<string>;
-    /** @deprecated It is called `image` now. */
-    server?: pulumi.Input<string>;
+    image: pulumi.Input<string>;
     /** @remedy Give the seal of a restored server: { kmsKeyArn }, from VaultCluster. */
     seal: DrillSealArgs;
     /**

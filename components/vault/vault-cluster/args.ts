@@ -110,12 +110,12 @@ export interface UpgradesArgs {
 
 export interface VaultClusterArgs extends LockoutArgs {
     /**
-     * "ha": several nodes in at least three zones, any of which can be replaced at any time. "development", formerly
-     * "dev": one node, to try things out.
+     * "ha": several nodes in at least three zones, any of which can be replaced at any time. "development": one node,
+     * to try things out.
      *
      * @remedy Give "ha", for several nodes in at least three zones, or "development", for one node to try things out.
      */
-    mode: "ha" | "development" | "dev";
+    mode: "ha" | "development";
     /** The number of nodes. In mode "ha": 3, 5 or 7. Default: 5. In mode "development" it is 1. */
     nodes?: number;
     /** "openbao" or "vault". It cannot be changed later. Default: "openbao". */

@@ -89,7 +89,7 @@ export class VaultCluster extends GateComponent {
         const tlsDate = isObject(args) && isPlain(args.tls) ? new Date() : undefined;
         const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));
         const plan = planCluster(name, parsed);
-        for (const warning of listWarnings(parsed, plan)) warn(`VaultCluster: ${warning}`, this);
+        for (const warning of listWarnings(plan)) warn(`VaultCluster: ${warning}`, this);
         pulumi.all([parsed.tls.certificate, parsed.tls.authorities]).apply(([certificate, authorities]) => {
             warnAboutCertificates(this, "tls", listTlsWarnings(certificate, authorities, new Date()));
         });
@@ -163,9 +163,8 @@ export class VaultCluster extends GateComponent {
     }
 }
 
-function listWarnings({ mode }: VaultClusterArgs, { settings }: ClusterPlan): readonly string[] {
+function listWarnings({ settings }: ClusterPlan): readonly string[] {
     return [
-        ...(mode === "dev" ? ['the mode "dev" is called "development" now. The old name still works.'] : []),
         ...listVersionWarnings(settings.product, settings.binary),
         ...listDownloadWarnings(settings.binary),
     ];

@@ -21,7 +21,6 @@ export interface VaultMonitoringArgs {
      * How many nodes the cluster has, at least 1.
      *
      * @remedy Give the number of nodes, for example `cluster.initialization.nodes`.
-     * @plainInSchema
      */
     nodes: pulumi.Input<number>;
     /**

@@ -1,5 +1,5 @@
 /** Checks what readers of the changelog and of the upgrade page rely on. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { readCommit, releasesWith } from "../../support/shared/releases/releases";
 
@@ -32,18 +32,5 @@ describe("docs/upgrade.md", () => {
             [...versions].sort((one, other) => other.localeCompare(one, "en", { numeric: true }));
         expect(tables.flat().length).toBeGreaterThan(10);
         expect(tables).toEqual(tables.map(sortNewestFirst));
-    });
-
-    test("lists each renamed argument beside its successor", () => {
-        const renames = readdirSync("components", { recursive: true, encoding: "utf8" })
-            .filter((path) => path.endsWith("args.ts"))
-            .flatMap((path) => [
-                ...readFileSync(`components/${path}`, "utf8").matchAll(
-                    /@deprecated It is called `(\w+)` now\. \*\/\s+(\w+)/g,
-                ),
-            ])
-            .map(([, current = "", former = ""]) => new RegExp(`\\b${former}\` +\\|.*\\b${current}\``));
-        expect(renames.length).toBeGreaterThan(5);
-        expect(renames.filter((row) => !row.test(page))).toEqual([]);
     });
 });

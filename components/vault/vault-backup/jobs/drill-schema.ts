@@ -84,7 +84,7 @@ export const drillSchema = schemaFor<DrillArgs>()
             'The drill\'s NetworkPolicy allows HTTPS to every address, so the restored server could still revoke leases at clouds. Set egressCidrs to the networks of the S3, STS and KMS endpoints, or to ["0.0.0.0/0"] if something else restricts the drill to those.',
         ),
         rule((drill, refuse) => {
-            const problem = findSealPluginProblem(drill.image ?? "", isGiven(drill, "sealPlugin"));
+            const problem = findSealPluginProblem(drill.image, isGiven(drill, "sealPlugin"));
             if (problem !== undefined) refuse("sealPlugin", problem);
         }),
     );

@@ -84,9 +84,9 @@ export function listPositions(program: Args, root: ArgumentSpec, sample: Sample)
         if (each !== undefined && Array.isArray(value)) return visit(0, "*", each, false);
         if (!isObject(value)) return [];
         if (each !== undefined) return visit(Object.keys(value)[0] ?? "added", "*", each, true);
-        return Object.entries(of ?? {})
-            .filter(([, part]) => part.renamed === undefined)
-            .flatMap(([name, part]) => visit(name, name, part, part.required !== true));
+        return Object.entries(of ?? {}).flatMap(([name, part]) =>
+            visit(name, name, part, part.required !== true),
+        );
     };
     return within({ key: "", path: [], described: root, program, isOptional: false });
 }

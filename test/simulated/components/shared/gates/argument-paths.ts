@@ -22,7 +22,5 @@ export function listArgumentPaths(kind: string): string[] {
 
 function listPaths({ of, each }: ValueSpec, path = ""): string[] {
     if (of === undefined) return each?.of === undefined ? [path.slice(1)] : listPaths(each, `${path}.*`);
-    return Object.entries(of).flatMap(([name, spec]) =>
-        spec.renamed === undefined ? listPaths(spec, `${path}.${name}`) : [],
-    );
+    return Object.entries(of).flatMap(([name, spec]) => listPaths(spec, `${path}.${name}`));
 }

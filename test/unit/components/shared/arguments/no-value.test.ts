@@ -18,7 +18,7 @@ const listClassified = (type: string): string[] => (OMISSIBLE[type]?.split(/\s+/
 function listOmissible(key: string, { each, of = {} }: ValueSpec): string[] {
     if (each !== undefined) return listOmissible(`${key}.*`, each);
     return Object.entries(of).flatMap(([name, part]) => {
-        const isOmissible = part.renamed === undefined && findOmitter(`${key}.${name}`, part) !== "nobody";
+        const isOmissible = findOmitter(`${key}.${name}`, part) !== "nobody";
         return [...(isOmissible ? [`${key}.${name}`] : []), ...listOmissible(`${key}.${name}`, part)];
     });
 }

@@ -3,7 +3,6 @@ import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { z } from "zod";
-import { warnAboutFormerNames } from "../../../../../components/shared/arguments/validate-args";
 import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { createGuard } from "../../../../../components/shared/guard";
 
@@ -22,7 +21,6 @@ afterEach(async () => void (await readWarnings()).splice(0));
 const judge = (args: unknown, type = "AccountMfa"): unknown => {
     // Only the log gets it.
     const component = Object.create(pulumi.ComponentResource.prototype) as pulumi.ComponentResource;
-    warnAboutFormerNames(component, type, args);
     return parseArgs(
         { kind: type, name: "account", guard: createGuard("account", component) },
         args,
@@ -107,35 +105,30 @@ describe("refuses", () => {
     });
 });
 
-describe("a former name", () => {
-    const auth = { kubernetes: { role: "a", serviceAccount: "b" } };
-    const issuers = (changes: object) => ({
-        vault: { main: { path: "pki/sign/server", caBundle: "PEM", auth, ...changes } },
-    });
-    const address = "https://vault.example.org";
-
-    test("works on, at any depth, and its new one is named once", async () => {
-        expect(judge(issuers({ server: address }), "CertIssuers")).toEqual(issuers({ address }));
-        expect(await readWarnings()).toEqual([
-            'CertIssuers: vault["main"].server is now called `address`. The old name still works.',
-        ]);
-    });
-
-    test.each([undefined, null])("counts where the new one is there, but says nothing: %s", (nothing) => {
-        const given = issuers({ server: address, address: nothing });
-        expect(judge(given, "CertIssuers")).toEqual(issuers({ address }));
-    });
-
-    test("is refused beside the new one where they differ", () => {
-        expect(() => judge(issuers({ server: "https://other", address }), "CertIssuers")).toThrow(
-            'vault["main"].server: It is the old name of `address`, which is also given. Keep only `address`.',
-        );
-    });
-
-    test("changes nothing in arguments without any", () => {
-        const args = { clients: { ada: {} } };
-        expect(judge(args)).toStrictEqual(args);
-    });
+test.each<[string, object, string]>([
+    ["FederatedCredentials", { saml: { adopt: "arn" } }, "saml.adopt: Unknown argument."],
+    ["FederatedCredentials", { oidc: { adopt: "arn" } }, "oidc.adopt: Unknown argument."],
+    [
+        "FederatedCredentials",
+        { roles: { a: { maxSession: "2h" } } },
+        'roles["a"].maxSession: Unknown argument.',
+    ],
+    ["HsmCluster", { signed: { issuer: "PEM" } }, "signed.issuer: Unknown argument."],
+    ["CertIssuers", { vault: { a: { server: "https://vault" } } }, 'vault["a"].server: Unknown argument.'],
+    [
+        "GatewayTls",
+        { certificates: { a: { duration: "48h" } } },
+        'certificates["a"].duration: Unknown argument.',
+    ],
+    ["VaultBackup", { drill: { server: "openbao" } }, "drill.server: Unknown argument."],
+    ["VaultBackup", { drill: { server: null } }, "drill.server: Unknown argument."],
+    [
+        "VaultCluster",
+        { mode: "dev" },
+        'mode: Give "ha", for several nodes in at least three zones, or "development"',
+    ],
+])("%s refuses the removed name in %j", (type, args, reason) => {
+    expect(() => judge(args, type)).toThrow(reason);
 });
 
 describe("lets pass", () => {
