@@ -32,8 +32,7 @@ export async function signInAndAssumeRole(context: SignInContext): Promise<Crede
     try {
         return await assumeRoleWithProof(proof, context);
     } catch (error) {
-        if (!(error instanceof SignInFailed)) throw error;
-        if (!shouldSignInAgain(proof, error, context.request)) throw withSignedInUser(proof, error);
+        if (!(error instanceof SignInFailed && shouldSignInAgain(proof, error, context.request))) throw error;
         return assumeRoleWithProof(await context.getProof(true), context);
     }
 }
@@ -50,12 +49,16 @@ function shouldSignInAgain(proof: IdentityProof, { reason }: SignInFailed, reque
     return !parseRolePairs(roles).some((pair) => pair.role === role);
 }
 
-/** Adds the user's name to a role error, because the browser may have signed in with the wrong account. */
-function withSignedInUser(proof: IdentityProof, failure: SignInFailed): SignInFailed {
-    const user = proof.kind === "oidc" && failure.reason === "role" ? readUserName(proof.idToken) : undefined;
-    if (user === undefined) return failure;
-    const remedy = `${failure.remedy} You are signed in as ${user}: to change that, run \`portcullis credentials forget\`.`;
-    return new SignInFailed(failure.reason, failure.problem, remedy);
+/** Adds the user's name to a role error: the browser may have chosen the wrong account, and it names the session. */
+function withSignedInUser(error: unknown, proof: IdentityProof, { sessionName }: SessionRequest): unknown {
+    const user = proof.kind === "oidc" ? readUserName(proof.idToken) : undefined;
+    if (user === undefined || !(error instanceof SignInFailed) || error.reason !== "role") return error;
+    const naming =
+        sessionName === undefined
+            ? " The session has that name too: if the trust policy requires another, such as portcullis, set it with `--session-name`, or with `sessionName` in a CliProfile."
+            : "";
+    const remedy = `${error.remedy} You are signed in as ${user}: to change that, run \`portcullis credentials forget\`.${naming}`;
+    return new SignInFailed(error.reason, error.problem, remedy);
 }
 
 async function assumeRoleWithProof(
@@ -65,13 +68,9 @@ async function assumeRoleWithProof(
     const { params, issued: issuedAt } = prepareCall(proof, request);
     const endpoint = chooseStsEndpoint(params.RoleArn, request.region, request.endpoint, network.sts);
     const call = { endpoint, network, signal, issued: issuedAt };
-    const assume = (input: AssumeRoleParams) => assumeRole(input, request.seconds ?? DEFAULT_SECONDS, call);
-    const { credentials, serviceTime } = await assume(params).catch((error: unknown) => {
-        // The role's trust policy may require the session name of earlier versions, so retry with that name.
-        const legacyParams = withLegacyName(params, request);
-        const isRoleError = error instanceof SignInFailed && error.reason === "role";
-        if (legacyParams === undefined || !isRoleError) throw error;
-        return assume(legacyParams);
+    const seconds = request.seconds ?? DEFAULT_SECONDS;
+    const { credentials, serviceTime } = await assumeRole(params, seconds, call).catch((error: unknown) => {
+        throw withSignedInUser(error, proof, request);
     });
     const clockError = findClockError({ serviceTime, now: new Date() });
     if (clockError !== undefined) throw clockError;
@@ -91,15 +90,6 @@ function validateArns({ role, idp }: SessionRequest): void {
         `Invalid ARN in ${invalidFlags.join(" and ")}.`,
         "Use the form `arn:aws:iam::123456789012:role/deployer`, or `…:saml-provider/keycloak`.",
     );
-}
-
-/** The session name that earlier versions used for all OpenID Connect sessions. Trust policies may still require it. */
-const LEGACY_SESSION_NAME = "portcullis";
-
-function withLegacyName(params: AssumeRoleParams, request: SessionRequest): AssumeRoleParams | undefined {
-    if (params.Action !== "AssumeRoleWithWebIdentity" || request.sessionName !== undefined) return undefined;
-    if (params.RoleSessionName === LEGACY_SESSION_NAME) return undefined;
-    return { ...params, RoleSessionName: LEGACY_SESSION_NAME };
 }
 
 /** Builds the parameters for STS, and reads when the SAML response or ID token was issued. */
@@ -130,7 +120,7 @@ function prepareCall(
             const params = {
                 Action: "AssumeRoleWithWebIdentity",
                 RoleArn: role,
-                RoleSessionName: request.sessionName ?? readUserName(proof.idToken) ?? LEGACY_SESSION_NAME,
+                RoleSessionName: request.sessionName ?? readUserName(proof.idToken) ?? "portcullis",
                 WebIdentityToken: proof.idToken,
             } as const;
             return { params, issued: readIssueTime(proof.idToken) };

@@ -11,7 +11,7 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, listExpiries, listSamlRoles } from "./access";
+import { FEDERATION_UNCHECKED, findSharedSessionName, listExpiries, listSamlRoles } from "./access";
 import { listRoleAllowances } from "./role";
 import type { Allowance } from "../../shared/access/gains";
 import { readList } from "../../shared/access/unchecked-arguments";
@@ -184,7 +184,9 @@ export function declareSignIn(
         explain: explainDigests,
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);
-            return open && `${open.text} ${open.remedy}`;
+            return (
+                [open?.text, open?.remedy, findSharedSessionName(gate)].filter(Boolean).join(" ") || undefined
+            );
         },
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)

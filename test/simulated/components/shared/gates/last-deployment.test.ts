@@ -111,6 +111,18 @@ test("an unchanged stack of 0.3.0 prints nothing, and its roles' policies count 
     );
 });
 
+test.each([
+    [["portcullis"], true],
+    [["*@example.org"], false],
+])(
+    "an unchanged role with the session names %j says whether sign-ins need a flag",
+    async (sessionNames, needsFlag) => {
+        const program = sso(withDeployRole({ sessionNames }));
+        const { printed } = await run(await deploy(program), program, { isPreview: true });
+        expect(printed.includes("for deploy is refused without `--session-name portcullis`")).toBe(needsFlag);
+    },
+);
+
 test("a subject that the plugin of 0.3.0 has encrypted is not printed when it goes", async () => {
     const { specialSigKey, specialSecretSig } = pulumi.runtime;
     const state = downgrade(await deploy(sso(withDeployRole({ subjects: [MAIN, "hush"] }))));

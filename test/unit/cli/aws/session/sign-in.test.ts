@@ -65,6 +65,18 @@ test.each<[string, () => AwsReply, FailureReason]>([
     expect(aws.requests).toHaveLength(1);
 });
 
+test.each<[Partial<SessionRequest>, string, boolean]>([
+    [{}, "ada", true],
+    [{ sessionName: "portcullis" }, "portcullis", false],
+])("with %j, it only tries the session name %s", async (request, name, suggestsFlag) => {
+    aws.respond = () => ({ status: 403, body: "<Code>AccessDenied</Code>" });
+    const idToken = `e30.${Buffer.from('{"sub":"ada"}').toString("base64url")}.c2ln`;
+    const refusal = await refusalOf(signIn({ kind: "oidc", idToken }, { role: ROLE, ...request }), "role");
+    expect(aws.requests.map((body) => new URLSearchParams(body).get("RoleSessionName"))).toEqual([name]);
+    expect(refusal).toContain("signed in as ada");
+    expect(refusal.includes("such as portcullis, set it with `--session-name`")).toBe(suggestsFlag);
+});
+
 test("takes a session of an hour", async () => {
     aws.respond = () => grantSession(60);
     expect(await signIn(SAML)).toMatchObject({ sessionToken: "token" });
