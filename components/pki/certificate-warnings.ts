@@ -1,6 +1,5 @@
 /** Prints the warnings about the certificates in a component's arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { isDeferred } from "../shared/arguments/type-guards";
 import { warn } from "../shared/warn";
 import { listRegisteredTrust } from "./stack-trust";
 import { tryReadBundle, withoutTrustedBlocks } from "../../provider/pki/x509/file-formats";
@@ -38,21 +37,5 @@ export function warnAboutBundle(
             );
         const roots = tryReadBundle(content).map((pem) => parseCertificate(pem));
         warnAboutCertificates(component, property, listRootWarnings(roots, new Date()));
-    });
-}
-
-/** An output without a value widens trust, but programs of 0.3.0 deploy with it. */
-export function warnIfBundleHasNoValue(
-    component: pulumi.Resource,
-    property: string,
-    bundle: pulumi.Input<string | undefined>,
-): void {
-    if (!isDeferred(bundle)) return;
-    pulumi.output(bundle).apply((content) => {
-        if (content !== undefined) return;
-        warn(
-            `${property}: The output has no value, so the system's CAs apply. If the server has a private CA, check the output's name, and deploy its stack first. Otherwise leave the argument out.`,
-            component,
-        );
     });
 }

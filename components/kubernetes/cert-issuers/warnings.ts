@@ -1,6 +1,6 @@
 /** Warns about arguments of CertIssuers that are unwise, or that only work with a setting of an existing cert-manager. */
 import type * as pulumi from "@pulumi/pulumi";
-import { warnAboutBundle, warnIfBundleHasNoValue } from "../../pki/certificate-warnings";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { findSignPathRisk } from "../api/vault-paths";
 import { AMBIENT_FLAG } from "./cert-manager-settings";
@@ -9,7 +9,6 @@ import { listAmbientIssuers, type ParsedIssuersArgs } from "./schema";
 
 export function warnAboutIssuers(component: pulumi.ComponentResource, args: ParsedIssuersArgs): void {
     warnAboutBundle(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
-    warnIfBundleHasNoValue(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
     for (const [label, { caBundle, path }] of Object.entries(args.vault)) {
         warnAboutBundle(component, `vault["${label}"].caBundle`, caBundle);
         mapInput(path, (text) => {

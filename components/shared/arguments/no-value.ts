@@ -1,6 +1,5 @@
 /** Decides where an output without a value counts as an omitted argument (docs/adr/0054). */
 import type { ArgumentSpec } from "./description";
-import { isObject } from "./type-guards";
 
 /**
  * Optional arguments whose omission may admit more, or drops a guard against a lock-out. Each is the end of a key such as
@@ -26,30 +25,22 @@ const LIMITS = [
     // Your own keys and CAs
     "kmsKeyArn volumeKeyArn adoptKeyArn seal privateKeyFile privateKeyPem csrPem request tls ownCertificate",
     "authority authority.certificates authority.issuer certificatePem servers servers.staging servers.production",
-    // What verifies a server. The `caBundle`s that 0.3.0 deployed without a value only get a warning.
-    "vault.caBundle vault.*.caBundle caBundleSecretRef publicKeys",
+    // What verifies a server.
+    "caBundle caBundleSecretRef publicKeys",
     // Guards
     "protect protect.*.client sourceIp authorityPems",
 ];
 
-/** Arguments whose presence decides what is declared. Without a value, 0.3.0 failed or deployed something wrong. */
+/** Arguments whose presence decides what is declared. */
 const DECIDING = [
     "authority.commonName clients.*.commonName backupIpRanges gatewayName identity.roleArn trailLogGroup",
     "DevelopmentVault.address privateZoneId vpcId subnetIds image.id existingArn saml.metadata",
-    "VaultBackup.oidcProviderArn remoteKey appRole.secretName existingBucket.caBundle",
-];
-
-/** The same, but 0.3.0 needed these as plain values, and so its plugin left them out. */
-const FORMERLY_PLAIN = [
+    "VaultBackup.oidcProviderArn remoteKey appRole.secretName",
     "AccountMfa.operator permittedIpRanges image.owner image.name revocationUrl copyTo.bucketName sealPlugin.url",
 ];
 
-const REFUSED = toPattern([...LIMITS, ...DECIDING]);
-const PLUGIN_ONLY = toPattern(FORMERLY_PLAIN);
-
-function toPattern(lines: readonly string[]): RegExp {
-    return new RegExp(`(^|\\.)(${lines.join(" ").replaceAll(/[.*]/g, "\\$&").replaceAll(" ", "|")})$`);
-}
+const KEYS = [...LIMITS, ...DECIDING].join(" ").replaceAll(/[.*]/g, "\\$&").replaceAll(" ", "|");
+const REFUSED = new RegExp(`(^|\\.)(${KEYS})$`);
 
 /**
  * Says who takes a property for omitted if its output has no value. Only the plugin can await an output before the
@@ -59,10 +50,5 @@ function toPattern(lines: readonly string[]): RegExp {
 export function findOmitter(key: string, spec: ArgumentSpec): "component" | "plugin" | "nobody" {
     // ProductionVault derives its parts' arguments from which of its own are given.
     if (spec.required === true || key.startsWith("ProductionVault.") || REFUSED.test(key)) return "nobody";
-    return spec.plain === true || PLUGIN_ONLY.test(key) ? "plugin" : "component";
-}
-
-/** Returns whether another property of `owner` sets this limit. 0.3.0 took either one for a Vault issuer's CAs. */
-export function hasAlternative(key: string, owner: unknown): boolean {
-    return key === "CertIssuers.vault.*.caBundle" && isObject(owner) && owner.caBundleSecretRef !== undefined;
+    return spec.plain === true ? "plugin" : "component";
 }

@@ -8,7 +8,7 @@ import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { Guard } from "../guard";
-import { findOmitter, hasAlternative } from "./no-value";
+import { findOmitter } from "./no-value";
 import { normalizeValue } from "./normalize-args";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
 import { isLimitList, type WithDefaults } from "./schema";
@@ -95,15 +95,11 @@ export function findArgFailures(
 ): readonly CheckFailure[] {
     const root: Position = { path: "", key: kind, spec: describeArgs(kind), schema };
     const failures: CheckFailure[] = [];
-    const substitute = (value: unknown, position: Position, isInOutput = false, owner?: unknown): unknown => {
+    const substitute = (value: unknown, position: Position, isInOutput = false): unknown => {
         const isResolved = resolved.has(value);
         const result = isResolved ? (resolved.get(value) ?? undefined) : value;
         const isItem = isInOutput && ITEM_PATH.test(position.path);
-        if (
-            (isResolved || isItem) &&
-            (result ?? undefined) === undefined &&
-            !acceptsNoValue(position, owner)
-        ) {
+        if ((isResolved || isItem) && (result ?? undefined) === undefined && !acceptsNoValue(position)) {
             failures.push({
                 property: position.path,
                 reason: NO_VALUE + (hasTestingMocks() ? MOCK_ADVICE : ""),
@@ -113,7 +109,7 @@ export function findArgFailures(
         if (isInOutput && isLimitList(position.schema) && Array.isArray(value) && value.length === 0)
             failures.push({ property: position.path, reason: NO_LIMIT });
         if (isResolved) return substitute(result, position, true);
-        return mapParts(value, position, (part, below) => substitute(part, below, isInOutput, value));
+        return mapParts(value, position, (part, below) => substitute(part, below, isInOutput));
     };
     const current = resolved.size === 0 ? args : substitute(normalizeValue(args, root.spec), root);
     const { normalized, failures: typeFailures } = inspectArgs(kind, current);
@@ -124,9 +120,8 @@ export function findArgFailures(
     ];
 }
 
-function acceptsNoValue({ key, spec, isProperty, allowsNoValue }: Position, owner: unknown): boolean {
-    if (allowsNoValue === true || hasAlternative(key, owner)) return true;
-    return isProperty === true && findOmitter(key, spec) === "component";
+function acceptsNoValue({ key, spec, isProperty, allowsNoValue }: Position): boolean {
+    return allowsNoValue === true || (isProperty === true && findOmitter(key, spec) === "component");
 }
 
 /** Lists what a component's schema refuses of the arguments that its parent derives. They may contain `UNKNOWN`. */

@@ -34,7 +34,7 @@ import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from ".
 import { GateComponent } from "../../shared/access/gate-component";
 import { assertPoliciesInNamespace, followRenamedPolicies, warnOfMissingPolicies } from "./stack-policies";
 import { accessSchema } from "./schema";
-import { warnAboutBundle, warnIfBundleHasNoValue } from "../../pki/certificate-warnings";
+import { warnAboutBundle } from "../../pki/certificate-warnings";
 
 /**
  * Sign-in to Vault or OpenBao without long-lived secrets: people by OpenID Connect, with policies by group, and
@@ -56,13 +56,9 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         const settings = resolveAccessSettings(parsed);
         const { address, people, clusters } = settings;
         for (const cluster of clusters) warnOfFixedKeys(cluster, this);
-        const checkBundle = (property: string, bundle: pulumi.Input<string | undefined>): void => {
-            warnAboutBundle(this, property, bundle);
-            warnIfBundleHasNoValue(this, property, bundle);
-        };
-        checkBundle("oidc.caBundle", people?.caBundle);
+        warnAboutBundle(this, "oidc.caBundle", people?.caBundle);
         for (const { label, caBundle, publicKeys } of clusters)
-            if (publicKeys === undefined) checkBundle(`workloads["${label}"].caBundle`, caBundle);
+            if (publicKeys === undefined) warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
         const deployed = this.createChildContext(parsed);
         const reader = new VaultReader(this);
         const namespace = lookUpNamespace(this, reader, readLastUpdate(this)).path;

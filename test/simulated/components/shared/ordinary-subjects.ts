@@ -27,7 +27,7 @@ export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
         "A certificate or a list may be unsigned, and a secret id may never expire.",
 };
 
-/** Arguments that declare something else without a value than if they are omitted, as in 0.3.0. */
+/** Arguments that declare something else without a value than if they are omitted. */
 export const NO_VALUE_DIFFERS: Readonly<Record<string, string>> = {
     "\\.tags$": "Resources get no tags, in place of an empty map.",
     "^GatewayTls\\.alerts\\.ruleLabels\\.": "If it is the only label, the rule gets an empty map of labels.",

@@ -72,6 +72,7 @@ test.each([
     ["an argument", { backupIpRanges: output(null) }, "backupIpRanges"],
     ["an entry", { rules: { office: output(null) } }, 'rules["office"]'],
     ["a nested plain argument", { authority: { keepPrevious: output(null) } }, "authority.keepPrevious"],
+    ["the operator", { operator: output(null) }, "operator"],
     ["a plain argument", { rules: output(null) }, "rules"],
 ])("an output without a value is refused as %s", async (_case, args, path) => {
     expect(await checkAccount(args)).toContain(`- ${path}: The output has no value.`);
@@ -105,9 +106,9 @@ test.each([
 });
 
 test.each<[string, (none: unknown) => PropertyMap]>([
-    ["AccountMfa", (none) => ({ operator: none, keepCockpitRule: none, accessKeys: none })],
+    ["AccountMfa", (none) => ({ keepCockpitRule: none, accessKeys: none })],
     ["FederatedCredentials", (none) => ({ roles: { admin: { description: none } } })],
-    ["VaultBackup", (none) => ({ schedule: none, copyTo: { region: "eu-west-1", bucketName: none } })],
+    ["VaultBackup", (none) => ({ schedule: none, copyTo: { region: "eu-west-1", keepLast: none } })],
 ])(
     "%s goes without the plain arguments that have no value, but keeps their dependencies",
     async (kind, give) => {

@@ -1,8 +1,8 @@
-/** Programs of 0.3.0 whose optional `caBundle` is an output without a value. */
+/** An optional `caBundle` whose output has no value is refused, because the system's CAs would apply. */
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { CertIssuers } from "../../../../../sdk/kubernetes";
-import { deploy, preview } from "../../../../../sdk/testing";
+import { preview } from "../../../../../sdk/testing";
 import { VaultAccess } from "../../../../../sdk/vault";
 import { currentAuthority } from "../../../../support/pki/certificates";
 import { useQuietConsole } from "../../vault/scripted-providers";
@@ -57,39 +57,28 @@ const withWorkloads: Declare = (caBundle) =>
     });
 const SECRET_REF = { caBundleSecretRef: { name: "roots", key: "ca.crt" } };
 
-const listWarned = (warnings: readonly string[]) =>
-    warnings.flatMap(
-        (warning) => /(\S+): The output has no value, so the system's CAs/.exec(warning)?.[1] ?? [],
-    );
-
-test.each<[string, Declare, string[]]>([
-    ["Let's Encrypt", withAcme({}), ["letsEncrypt.caBundle"]],
+test.each<[string, Declare, string]>([
+    ["Let's Encrypt", withAcme({}), "letsEncrypt.caBundle"],
     [
         "another ACME server",
         withAcme({ servers: { staging: `${issuer}/directory` } }),
-        ["letsEncrypt.caBundle"],
+        "letsEncrypt.caBundle",
     ],
-    ["a Vault issuer whose CAs are in a secret", withVault(SECRET_REF), []],
-    ["people's sign-in", withPeople, ["oidc.caBundle"]],
-    ["workloads' sign-in", withWorkloads, ['workloads["prod"].caBundle']],
-])(
-    "%s deploys as without the argument, and warns if the system's CAs apply",
-    async (_title, declare, warned) => {
-        const omitting = () => void declare(undefined as never);
-        const stack = await deploy(omitting);
-        expect(listWarned((await stack.preview(omitting)).warnings)).toEqual([]);
-        const { changes, warnings } = await stack.preview(
-            () => void declare(pulumi.output(undefined) as never),
-        );
-        expect([changes, listWarned(warnings)]).toEqual([[], warned]);
-    },
-);
+    ["a Vault issuer whose CAs are in a secret", withVault(SECRET_REF), 'vault["main"].caBundle'],
+    ["people's sign-in", withPeople, "oidc.caBundle"],
+    ["workloads' sign-in", withWorkloads, 'workloads["prod"].caBundle'],
+])("%s goes without the argument, but not without its value", async (_title, declare, path) => {
+    await preview(() => void declare(undefined as never));
+    await expect(preview(() => void declare(pulumi.output(undefined) as never))).rejects.toThrow(
+        `${path}: The output has no value`,
+    );
+});
 
-test("an output with a value gets no such warning, and is still refused where it has no effect", async () => {
+test("an output with a value is only refused where it has no effect", async () => {
     const { certificatePem } = await currentAuthority();
     const previewWithBundle = (declare: Declare) =>
         preview(() => void declare(pulumi.output(certificatePem) as never));
-    expect(listWarned((await previewWithBundle(withPeople)).warnings)).toEqual([]);
+    await previewWithBundle(withPeople);
     await expect(previewWithBundle(withVault(SECRET_REF))).rejects.toThrow("Cannot be combined");
     await expect(previewWithBundle(withAcme({}))).rejects.toThrow("only applies to custom ACME servers");
 });

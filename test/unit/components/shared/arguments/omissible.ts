@@ -1,11 +1,10 @@
 /**
  * The optional arguments for which an output without a value counts as omitted. Add a new one here only if leaving it out
  * admits nobody more. Otherwise list it in components/shared/arguments/no-value.ts, or in its resource's `limits`.
- * The `caBundle`s are an exception for programs of 0.3.0, and get a warning.
  */
 export const OMISSIBLE: Readonly<Record<string, string>> = {
     AccountMfa: `authority.organization authority.keyAlgorithm authority.renewBefore clients.*.keyAlgorithm
-        clients.*.renewBefore rules.*.description protect.*.name inUse allowLockout operator keepDefaultRule
+        clients.*.renewBefore rules.*.description protect.*.name inUse allowLockout keepDefaultRule
         keepCockpitRule defaultRule defaultRule.ruleId defaultRule.description defaultRule.caIds
         defaultRule.cns defaultRule.ipRanges knownRules accessKeys accessKeys.*.rotateBefore
         accessKeys.*.overlap accessKeys.*.tag accessKeys.*.adoptId profiles profiles.*.client
@@ -30,9 +29,9 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         vault.*.certificateDefaults vault.*.certificateDefaults.keyAlgorithm
         vault.*.certificateDefaults.commonName vault.*.certificateDefaults.renewBeforePercentage alerts
         alerts.ruleLabels alerts.labels alerts.severity alerts.warningSeverity waitForReady readyTimeout
-        tags letsEncrypt.caBundle deletionProtection`,
+        tags deletionProtection`,
     DevelopmentVault: `folder product binary.path binary.version binary.sealPlugin binary.sealPlugin.path
-        binary.sealPlugin.url binary.url binary.sha256 image image.owner image.name image.architecture
+        binary.url binary.sha256 image image.architecture
         image.ubuntu image.serial instanceTypes ui clusterName clients.cidrs clients.securityGroups
         assumeReachable enableSsm allowLockout allowImpersonationOf`,
     FederatedCredentials: `saml saml.formerMetadata saml.name saml.adoptArn saml.encryptedAssertions oidc oidc.adoptArn
@@ -67,7 +66,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         addresses.*.type labels waitForReady readyTimeout deletionProtection`,
     HsmCluster: `hsmCount clientSecurityGroupIds signed activated customKeyStore customKeyStore.name
         backupRetentionDays deletionProtection tags allowLockout`,
-    OfflineAuthority: `mode intermediate.commonName intermediate.permittedIpRanges intermediate.keyAlgorithm
+    OfflineAuthority: `mode intermediate.commonName intermediate.keyAlgorithm
         server.ipAddresses server.commonName server.keyAlgorithm signed signed.root signed.intermediate
         signed.server keepSigned revocation.bucketName revocation.region revocation.adopt trustedRoots
         allowOutage inUse organization country deletionProtection`,
@@ -77,7 +76,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         logRetentionDays deletionProtection tags allowLockout`,
     TrustBundle: `configMapName key pkcs12Key includePublicRoots deletionProtection allowLockout`,
     VaultAccess: `oidc oidc.scopes oidc.mount groups groups.*.administrators groups.*.policies workloads
-        workloads.*.mount deletionProtection adopt allowLockout oidc.caBundle workloads.*.caBundle`,
+        workloads.*.mount deletionProtection adopt allowLockout`,
     VaultBackup: `allowLockout
         existingBucket existingBucket.accessKeyIdKey existingBucket.secretAccessKeyKey
         existingBucket.allowPlainHttp clusterName objectName prefix podIdentity podIdentity.region
@@ -94,8 +93,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         pod.resources.limits.ephemeralStorage pod.imagePullSecrets pod.tolerations pod.tolerations.*.key
         pod.tolerations.*.operator pod.tolerations.*.value pod.tolerations.*.effect
         pod.tolerations.*.tolerationSeconds pod.nodeSelector pod.labels pod.annotations pod.env
-        noncurrentDays copyTo copyTo.bucketName copyTo.keepLast copyTo.schedule copyTo.noncurrentDays drill
-        drill.source drill.sealPlugin drill.sealPlugin.path drill.sealPlugin.url drill.auth.jwt
+        noncurrentDays copyTo copyTo.keepLast copyTo.schedule copyTo.noncurrentDays drill
+        drill.source drill.sealPlugin drill.sealPlugin.path drill.auth.jwt
         drill.auth.jwt.mount drill.auth.jwt.audience drill.auth.jwt.namespace drill.auth.jwt.serviceAccount
         drill.auth.jwt.discoveryUrl
         drill.auth.jwt.vaultNamespace drill.auth.appRole drill.auth.appRole.mount
@@ -106,16 +105,16 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         alerts.ruleLabels alerts.labels alerts.severity alerts.warningSeverity alarms deletionProtection
         adopt tags`,
     VaultCluster: `nodes product binary.path binary.version binary.sealPlugin binary.sealPlugin.path
-        binary.sealPlugin.url binary.url binary.sha256 clusterName subnets clients.cidrs
+        binary.url binary.sha256 clusterName subnets clients.cidrs
         clients.securityGroups telemetry telemetry.cidrs telemetry.securityGroups ui assumeReachable
-        instanceTypes onDemandBase image image.owner image.name image.architecture image.ubuntu image.serial
+        instanceTypes onDemandBase image image.architecture image.ubuntu image.serial
         upgrades upgrades.rolling upgrades.snapshotFolder upgrades.address upgrades.wait
         upgrades.nodeTimeout volumeSize autopilot autopilot.deadServerLastContactThreshold
         autopilot.minQuorum seal.replicaRegions seal.recoveryAccounts sealUsers audit audit.enabled
         audit.retention alarms enableSsm deletionProtection adopt tags allowLockout`,
     VaultMonitoring: `clusterName certificates revocationLists secretIds alerts alerts.ruleLabels alerts.labels
         alerts.severity alerts.warningSeverity dashboardLabels deletionProtection`,
-    VaultPki: `revocationUrl allowImpersonationOf mount keyAlgorithm signed signed.intermediate keepSigned role
+    VaultPki: `allowImpersonationOf mount keyAlgorithm signed signed.intermediate keepSigned role
         allowClientAuth allowWildcards allowBareDomains workloads workloads.backup
         workloads.backup.canaryMount authMount enableAuthMount certManager certManager.name snapshot
         snapshot.canaryMount snapshot.name drill drill.name keepOnDestroy adopt allowLockout deletionProtection`,
