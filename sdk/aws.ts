@@ -1,5 +1,4 @@
 /** Exports `pulumi-portcullis/aws`: temporary AWS credentials, SSH key rotation and SSH certificates. */
-export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 export {
     FederatedCredentials,
     type FederatedRole,

@@ -6,7 +6,6 @@ import { InputRefused, LIMITS } from "../provider/shared/input/limits";
 import { errorCode } from "../provider/shared/error-code";
 import { locatePage } from "../provider/shared/manual";
 
-export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 export { HsmCluster } from "../components/cloudhsm/hsm-cluster/hsm-cluster";
 export type { ActiveCluster } from "../components/cloudhsm/hsm-cluster/active";
 export type { ClusterStage } from "../components/cloudhsm/hsm-cluster/plan";

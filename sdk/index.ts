@@ -9,6 +9,5 @@ export {
 } from "../components/outscale/account-mfa/account-mfa";
 export type { ValidClientCertificate } from "../components/outscale/account-mfa/outputs/valid-certificates";
 export type * from "../components/outscale/account-mfa/args";
-export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 export { Provider, type ProviderArgs } from "../provider/engine/classes/provider";
 export { outscale, pki };

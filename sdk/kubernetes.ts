@@ -1,5 +1,4 @@
 /** Exports `pulumi-portcullis/kubernetes`: Gateway certificates, trusted roots, and Vault's backups and alerts. */
-export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 export {
     CertIssuers,
     type IssuerHandle,

@@ -1,4 +1,4 @@
-/** Exports the resources of an OUTSCALE account, and `decideAccess`, which evaluates access rules offline. */
+/** Exports the resources of an OUTSCALE account. */
 export {
     AccessKey,
     type AccessKeyArgs,
@@ -37,14 +37,3 @@ export type {
     ProtectedIdentityArgs,
     SharedArgs,
 } from "../provider/outscale/classes/shared";
-export {
-    decideAccess,
-    type AccessDecision,
-    type AccessRule,
-    type Authority,
-    type Identity,
-    type RuleVerdict,
-    type Verdict,
-} from "../provider/outscale/lockout/access-decision";
-export type { AddressRange } from "../provider/shared/ranges";
-export { OutscaleError } from "../provider/outscale/api/errors";

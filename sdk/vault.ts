@@ -1,5 +1,4 @@
 /** Exports `pulumi-portcullis/vault`: the three-tier PKI, the Vault cluster and its configuration. */
-export { PortcullisError, type ErrorCode } from "../provider/shared/errors";
 /** An OpenBao or Vault cluster on AWS. */
 export { VaultCluster } from "../components/vault/vault-cluster/vault-cluster";
 export type {

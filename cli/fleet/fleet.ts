@@ -126,7 +126,8 @@ function createManifestsCommand(): Command {
         .argument("<file>", "fleet file")
         .option("--json", "print a Kubernetes List as JSON")
         .action(async (file: string, { json }: { readonly json?: true }) => {
-            const { manifestsOf, manifestsText, readFleet } = await import("../../sdk/fleet/index.js");
+            const { manifestsOf, manifestsText } = await import("../../sdk/fleet/manifests.js");
+            const { readFleet } = await import("../../sdk/fleet/read.js");
             const items = manifestsOf(readFleet(file));
             const list = { apiVersion: "v1", kind: "List", items };
             process.stdout.write(json === true ? `${JSON.stringify(list)}\n` : manifestsText(items));

@@ -11,8 +11,8 @@ export interface DeployedAccounts {
     readonly resources: readonly Pick<ExportedResource, "type" | "name" | "outputs">[];
     /** The names of the deployed providers, with "" for those that use the stack's own settings. */
     readonly providers: readonly string[];
-    /** Whether the stack has rules, CAs or keys of OUTSCALE's own provider. Absent if 0.5.0 declares the resource. */
-    readonly hasOtherHolders?: boolean;
+    /** Whether the stack has rules, CAs or keys of OUTSCALE's own provider. */
+    readonly hasOtherHolders: boolean;
     /** Whether all OUTSCALE resources that the program has declared so far have the same provider. */
     readonly isOnlyProvider: boolean;
 }
@@ -43,7 +43,7 @@ export class Declarations {
     public isDeployment = false;
     /** The stack's name for the Pulumi CLI; undefined if neither the program nor the engine has supplied it. */
     public stack: string | undefined;
-    /** Undefined without a program, for a single resource in another language, and if 0.4.0 or earlier declares it. */
+    /** Undefined without a program, and for a single resource in another language. */
     public accounts: DeployedAccounts | undefined;
     /** The stack's setting `pulumi:autonaming`, as JSON. */
     public autonaming: string | undefined;

@@ -1,4 +1,4 @@
-/** Exports the fleet API, which runs one stack per account, locally or with the Pulumi Kubernetes Operator. */
+/** Exports the fleet API, which runs one stack per account. */
 export {
     driveFleet,
     type AccountReport,
@@ -19,8 +19,5 @@ export type {
     SecretKeyRef,
     SecretReference,
 } from "./fleet";
-export { manifestsOf, manifestsText, type Manifest } from "./manifests";
 export { readFleet } from "./read";
 export type { Halt } from "./rollout";
-export type { FleetDescription } from "./description";
-export { parseFleet } from "./schema";

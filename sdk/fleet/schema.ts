@@ -7,7 +7,6 @@ import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
 import { LIMITS, tooManyError } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
-import type { FleetConfigInput, FleetValueInput } from "./description";
 import {
     expandPlaceholders,
     mapValues,
@@ -140,17 +139,11 @@ const urlSchema = z.string().refine((text) => !hasPassword(text), {
 
 const settingsShape = {
     config: z
-        .record(
-            z.string().regex(NAME_PATTERNS.configKey, "Invalid configuration key."),
-            z.custom<FleetConfigInput>(),
-        )
+        .record(z.string().regex(NAME_PATTERNS.configKey, "Invalid configuration key."), z.unknown())
         .transform((values, context) => mapValues(values, (value, key) => parseSetting(value, key, context)))
         .default({}),
     environment: z
-        .record(
-            z.string().regex(NAME_PATTERNS.variable, "Invalid variable name."),
-            z.custom<FleetValueInput>(),
-        )
+        .record(z.string().regex(NAME_PATTERNS.variable, "Invalid variable name."), z.unknown())
         .transform((values, context) => mapValues(values, (value, key) => parseValue(value, [key], context)))
         .default({}),
 };
@@ -185,7 +178,7 @@ const accountSchema = z.strictObject({
 });
 
 /** The schema of a fleet description. Keep it in sync with the public type `FleetDescription`. */
-export const fleetDescriptionSchema = z
+const fleetDescriptionSchema = z
     .strictObject({
         source: z.strictObject({
             workDir: z.string().optional(),
@@ -235,6 +228,9 @@ export const fleetDescriptionSchema = z
             });
         }
     });
+
+/** A fleet before validation, as its file has it. */
+export type FleetDescription = z.input<typeof fleetDescriptionSchema>;
 
 /**
  * Validates a fleet description and returns the fleet. Relative paths are resolved against `folder`.

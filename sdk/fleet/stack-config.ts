@@ -72,8 +72,7 @@ export async function writeRunConfig(path: string, run: RunConfig): Promise<void
     const ownNames = [...new Set(listNames(config.toJSON()))];
     if (ownNames.length > 0) {
         run.warn(
-            `These settings come from ${run.stackFile}, not from the fleet file: ${ownNames.join(", ")}. ` +
-                "If you did not write them there, an earlier release left them: delete them.",
+            `These settings come from ${run.stackFile}, not from the fleet file: ${ownNames.join(", ")}.`,
         );
     }
     const overridden = own.config.items.filter((item) => !config.items.includes(item));

@@ -228,15 +228,15 @@ describe("the package", function () {
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/kubernetes")).sort().join())`),
-            "CertIssuers,GatewayTls,PortcullisError,TrustBundle,VaultBackup,VaultMonitoring",
+            "CertIssuers,GatewayTls,TrustBundle,VaultBackup,VaultMonitoring",
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/aws")).sort().join())`),
-            "CliProfile,FederatedCredentials,PortcullisError,SshCertificates,SshKeyRotation",
+            "CliProfile,FederatedCredentials,SshCertificates,SshKeyRotation",
         );
         assert.equal(
             run("-e", `console.log(Object.keys(require("pulumi-portcullis/cloudhsm")).sort().join())`),
-            "ApprovedOperation,HsmCluster,PortcullisError,QuorumPolicy,readQuorumPolicy",
+            "ApprovedOperation,HsmCluster,QuorumPolicy,readQuorumPolicy",
         );
     });
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { transformSync } from "esbuild";
 import { after, before, describe, it } from "mocha";
 import { parse } from "yaml";
-import type { FleetDescription } from "../../../sdk/fleet";
+import type { FleetDescription } from "../../../sdk/fleet/schema";
 import { openFleet, type FleetPlace } from "../../support/fleet/fleet";
 import { OPENING, OUTSIDE, skipWherePlain } from "../../support/shared/deployment";
 import { assertShown, readBlock } from "../../support/shared/pages";

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { after, afterEach, before, describe, it } from "mocha";
 import { z } from "zod";
-import type { FleetDescription } from "../../../sdk/fleet";
+import type { FleetDescription } from "../../../sdk/fleet/schema";
 import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { runPortcullis } from "../../support/shared/portcullis";
 import { openFleet, type FleetPlace } from "../../support/fleet/fleet";

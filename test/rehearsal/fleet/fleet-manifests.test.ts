@@ -2,7 +2,9 @@
 import assert from "node:assert/strict";
 import { join, resolve } from "node:path";
 import { before, describe, it } from "mocha";
-import { manifestsOf, parseFleet, readFleet, type Fleet, type Manifest } from "../../../sdk/fleet";
+import { readFleet, type Fleet } from "../../../sdk/fleet";
+import { manifestsOf, type Manifest } from "../../../sdk/fleet/manifests";
+import { parseFleet } from "../../../sdk/fleet/schema";
 import { OPERATOR, OPERATOR_BEFORE, operatorValidator, type Validate } from "../../support/kubernetes/crds";
 import { foundOrSkip } from "../../support/shared/skip";
 

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { json } from "node:stream/consumers";
 import { after, afterEach, before, describe, it } from "mocha";
 import { z } from "zod";
-import type { FleetDescription } from "../../../sdk/fleet";
+import type { FleetDescription } from "../../../sdk/fleet/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { openFleet, type FleetPlace } from "../../support/fleet/fleet";
@@ -131,7 +131,10 @@ describe("a fleet's settings", function () {
             accounts: [{ name: "own", config: { team: { new: "b" }, "fleet:lost": "b" } }],
         };
         const out = await run(["up"], fleet);
-        assert.match(out, /not from the fleet file: fleet:db\.port, fleet:db\.users\[\]\.key, fleet:mine\. /);
+        assert.match(
+            out,
+            /not from the fleet file: fleet:db\.port, fleet:db\.users\[\]\.key, fleet:mine\.\s/,
+        );
         assert.doesNotMatch(out, /hunter|is encrypted with/);
         assert.equal(readFileSync(file, "utf8"), text);
         assert.deepEqual(await readConfig("own"), {

@@ -11,7 +11,8 @@ const RELEASES = [NODE_22, NODE_24];
 /** Serves a resource as the engine's plugin process would: makes an authority, and checks a client of it. */
 const SCRIPT = `
     const { provider } = require("pulumi-portcullis/runtime");
-    const { decideAccess } = require("pulumi-portcullis").outscale;
+    const { decideAccess } = require("./dist/provider/outscale/lockout/access-decision.js");
+    require("pulumi-portcullis");
     (async () => {
         const inputs = (await provider("pki:CertificateAuthority").check({}, { commonName: "ca", keyAlgorithm: "EC-P256" })).inputs;
         const authority = (await provider("pki:CertificateAuthority").create(inputs)).outs;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/outscale";
-import type { FleetDescription } from "../../../sdk/fleet";
+import type { FleetDescription } from "../../../sdk/fleet/schema";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { quoteForShell, writeExecutable } from "../../../tools/pulumi/launchers";
 import { NO_PLUGINS } from "../../../tools/pulumi/plugins";

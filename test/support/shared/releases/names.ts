@@ -30,8 +30,16 @@ export async function listNames(): Promise<readonly NameGroup[]> {
     return [...listExports(), ...listProperties(), ...listCommands(await program())];
 }
 
-/** Lists what each subpath of package.json exports, and the methods, options and fields of those types. */
-function listExports(): NameGroup[] {
+export interface EntryPoint {
+    /** The subpath as a program imports it. */
+    readonly owner: string;
+    /** A namespace's exports have its name in front, as in "pki.ClientCertificate". */
+    readonly exported: readonly (readonly [string, ts.Symbol])[];
+    readonly checker: ts.TypeChecker;
+}
+
+/** Compiles each subpath of package.json. */
+export function listEntryPoints(): EntryPoint[] {
     const manifest = manifestSchema.parse(JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")));
     const subpaths = Object.entries(manifest.exports).flatMap(([path, target]) => {
         if (typeof target === "string") return [];
@@ -47,11 +55,17 @@ function listExports(): NameGroup[] {
             const isModule = (symbol.flags & ts.SymbolFlags.ValueModule) !== 0;
             return isModule ? listModule(symbol, `${name}.`) : [[name, symbol] as const];
         });
-    return subpaths.flatMap(({ name: owner, file }): NameGroup[] => {
+    return subpaths.map(({ name: owner, file }) => {
         const source = program.getSourceFile(file);
         const module = source && checker.getSymbolAtLocation(source);
         if (module === undefined) throw new Error(`${owner} is no module.`);
-        const exported = listModule(module, "");
+        return { owner, exported: listModule(module, ""), checker };
+    });
+}
+
+/** Lists what each subpath exports, and the methods, options and fields of those types. */
+function listExports(): NameGroup[] {
+    return listEntryPoints().flatMap(({ owner, exported, checker }): NameGroup[] => {
         // The schema has the arguments, by their paths.
         const members = exported
             .filter(([name, { flags }]) => (flags & ts.SymbolFlags.Type) !== 0 && !name.endsWith("Args"))
@@ -88,7 +102,7 @@ function compile(files: readonly string[]): { program: ts.Program; checker: ts.T
     return { program, checker: program.getTypeChecker() };
 }
 
-function isOwn(file: ts.SourceFile): boolean {
+export function isOwn(file: ts.SourceFile): boolean {
     return !file.fileName.includes("/node_modules/") && !relative(ROOT, file.fileName).startsWith("..");
 }
 

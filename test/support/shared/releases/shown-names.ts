@@ -26,7 +26,7 @@ export function readShownNames({ folder }: Release): readonly NameGroup[] {
 }
 
 /** Returns the code in each page, and each example. The ADRs and the upgrade page also show names that are gone. */
-function readManual(): readonly string[] {
+export function readManual(): readonly string[] {
     const listFiles = (folder: string): string[] =>
         readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
             .map((path) => join(folder, path))

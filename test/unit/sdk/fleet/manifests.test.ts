@@ -1,21 +1,13 @@
 import { expect, test } from "@jest/globals";
 import { parseAllDocuments } from "yaml";
-import type { z } from "zod";
-import type { FleetDescription } from "../../../../sdk/fleet/description";
 import { manifestsOf, manifestsText } from "../../../../sdk/fleet/manifests";
-import type { fleetDescriptionSchema } from "../../../../sdk/fleet/schema";
-import { parseFleet } from "../../../../sdk/fleet/schema";
-
-/** Does not compile where the type that users get and the form that is parsed part ways. */
-type Taken<Wide, Narrow extends Wide> = Narrow;
-type Form = z.input<typeof fleetDescriptionSchema>;
-type Given = Taken<Form, FleetDescription> & Taken<FleetDescription, Form>;
+import { parseFleet, type FleetDescription } from "../../../../sdk/fleet/schema";
 
 const COMMIT = "0123456789abcdef0123456789abcdef01234567";
 const git = { repo: "https://git.example.org/a.git", commit: COMMIT };
 const secret = (name: string, key: string) => ({ type: "Secret", secret: { name, key } });
 
-function manifests(given: Given) {
+function manifests(given: FleetDescription) {
     return manifestsOf(parseFleet(given, "/"));
 }
 

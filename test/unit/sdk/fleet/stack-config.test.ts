@@ -75,7 +75,7 @@ config:
         environment: ["shared"],
         config: { ...config, key: { secure: "v1:hidden" } },
     });
-    expect(warnings).toContain(": copy.mode, copy.id, copy.secure, key, ranges[], none. ");
+    expect(warnings).toContain(": copy.mode, copy.id, copy.secure, key, ranges[], none.\n");
 });
 
 test.each([
