@@ -1,5 +1,4 @@
 /** Tells apart the clusters that have saved snapshots to one folder, and finds the one that a command is for (docs/adr/0010). */
-import { isLoopback } from "../../../provider/shared/https/no-proxy";
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import type { Manifest } from "../../../provider/vault/snapshot/manifest";
 import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
@@ -17,52 +16,88 @@ export interface Cluster {
 
 interface Group {
     readonly clusterId: string;
-    savedBy: string | undefined;
-    /** The addresses and Raft nodes in its manifests. */
-    readonly places: Set<string>;
-    snapshots: StoredSnapshot[];
+    readonly savedBy: string | undefined;
+    readonly snapshots: StoredSnapshot[];
+    /** The snapshot with which the next one is compared. */
+    readonly last: StoredSnapshot;
 }
 
 /**
  * Groups snapshots by cluster, and returns first the one that saved last. The id is not enough, because a server that
- * is restored from another's snapshot takes its id. So the names of their backups decide, or else a common address or
- * node. The manifests of releases up to 0.6.0 have only the id.
+ * is restored from another's snapshot takes its id. So the names of their backups decide, or else `isContinuedBy`.
  */
 export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly Cluster[] {
-    const groups = new Set<Group>();
+    let groups: Group[] = [];
     for (const snapshot of [...snapshots].sort(lastSavedFirst).reverse()) {
-        const { clusterId, savedBy, address, nodes = [] } = snapshot.manifest;
-        // A forwarded port leads to one server today, and to another tomorrow.
-        const isOwn =
-            address !== undefined &&
-            !(nodes.length > 0 && URL.canParse(address) && isLoopback(new URL(address)));
-        const places = new Set(isOwn ? [address, ...nodes] : nodes);
-        let joined: Group = { clusterId, savedBy, places, snapshots: [snapshot] };
-        for (const group of groups) {
-            if (!isSameCluster(group, joined, snapshot.manifest)) continue;
-            groups.delete(joined);
-            group.savedBy ??= joined.savedBy;
-            group.snapshots = group.snapshots.concat(joined.snapshots);
-            for (const place of joined.places) group.places.add(place);
-            joined = group;
-        }
-        groups.add(joined);
+        const { clusterId, savedBy, previous } = snapshot.manifest;
+        const withId = groups.filter((group) => group.clusterId === clusterId);
+        const named = withId.find((group) => savedBy !== undefined && group.savedBy === savedBy);
+        const continued = withId.filter(
+            (group) => (savedBy && group.savedBy) === undefined && isContinuedBy(group.last, snapshot),
+        );
+        const linked = continued.find(({ last }) => last.manifest.savedAt === previous);
+        const group = named ?? linked ?? continued[0];
+        const members = group?.snapshots ?? [];
+        for (const member of named && linked ? linked.snapshots : []) members.push(member);
+        members.push(snapshot);
+        const last = group && hasNodes(group.last) && !hasNodes(snapshot) ? group.last : snapshot;
+        groups = [
+            { clusterId, savedBy: savedBy ?? group?.savedBy, snapshots: members, last },
+            ...groups.filter((other) => other !== group && other !== linked),
+        ];
     }
-    return [...groups].flatMap(toCluster).sort((a, b) => lastSavedFirst(a.newest, b.newest));
+    return groups.flatMap(toCluster);
 }
 
 /**
- * Snapshots that have only the id are continued by the one that names their last as its previous. A server that was
- * restored from them names an earlier one. Without a canary, the first snapshot of a later release continues them.
+ * Returns whether the server that saved `last` went on to save `next`. An address is no evidence by itself, since a
+ * tunnel or a name in Kubernetes can lead anywhere. Nor is a node: two installations of one chart have the same.
  */
-function isSameCluster(earlier: Group, later: Group, { previous }: Manifest): boolean {
-    if (earlier.clusterId !== later.clusterId) return false;
-    if (earlier.savedBy !== undefined && later.savedBy !== undefined)
-        return earlier.savedBy === later.savedBy;
-    if (earlier.places.size > 0) return [...later.places].some((place) => earlier.places.has(place));
-    const last = earlier.snapshots.at(-1)?.manifest;
-    if (previous === undefined || last?.canary === undefined) return later.snapshots.length === 1;
-    return previous === last.savedAt;
+function isContinuedBy(last: StoredSnapshot, next: StoredSnapshot): boolean {
+    const [earlier, later] = [last.manifest, next.manifest];
+    // Raft's counters never go back, even in a restore.
+    if (later.term < earlier.term || later.index < last.index) return false;
+    const isLinked = later.previous === earlier.savedAt;
+    const previous =
+        later.canary && later.canary.mount === earlier.canary?.mount ? later.previous : undefined;
+    if (!hasNodes(last)) return isLinked || previous === undefined;
+    if (later.address === undefined && earlier.address !== undefined) return false;
+    if (!hasNodes(next)) return true;
+    // A restored server has the canary from inside a snapshot, which names the snapshot before that one.
+    if (hasCommonNode(last, next)) return previous === undefined || previous >= earlier.savedAt;
+    // An upgrade replaces every node between two saves.
+    return isLinked && (earlier.address ?? later.address) === later.address;
+}
+
+function hasNodes({ nodes = [] }: StoredSnapshot): boolean {
+    return nodes.length > 0;
+}
+
+function hasCommonNode({ nodes }: StoredSnapshot, other: StoredSnapshot): boolean {
+    return nodes?.some((node) => other.nodes?.includes(node)) === true;
+}
+
+/** Returns those of `candidates` without which the other snapshots still form the same clusters. */
+export function selectDispensable(
+    clusters: readonly Cluster[],
+    candidates: readonly StoredSnapshot[],
+): ReadonlySet<StoredSnapshot> {
+    const owners = new Map(
+        clusters.flatMap((owner) => owner.snapshots.map((each) => [each, owner] as const)),
+    );
+    const isOfOneOwner = ({ snapshots, newest }: Cluster): boolean =>
+        snapshots.every((snapshot) => owners.get(snapshot) === owners.get(newest));
+    const select = (
+        selected: ReadonlySet<StoredSnapshot>,
+        part: readonly StoredSnapshot[],
+    ): typeof selected => {
+        const all = new Set([...selected, ...part]);
+        const rest = groupByCluster([...owners.keys()].filter((snapshot) => !all.has(snapshot)));
+        if (rest.length === clusters.length && rest.every(isOfOneOwner)) return all;
+        const half = Math.floor(part.length / 2);
+        return half === 0 ? selected : select(select(selected, part.slice(0, half)), part.slice(half));
+    };
+    return select(new Set(), candidates);
 }
 
 function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[] {
@@ -143,7 +178,23 @@ export function findCurrentCluster(
     return { cluster, notice: earlier.length === 0 ? undefined : notice };
 }
 
-export function severalClustersError(clusters: readonly Cluster[], remedy: string): SnapshotRefused {
+/**
+ * Finds the cluster whose latest snapshot a restore takes. A server that was restored in place does not count twice.
+ * @throws SnapshotRefused if the folder has several, since the later one may not have the other's data
+ */
+export function findOnlyCluster(clusters: readonly Cluster[]): Cluster | undefined {
+    const [latest, ...earlier] = clusters;
+    if (latest === undefined) return undefined;
+    const isItsPast = (cluster: Cluster): boolean =>
+        cluster.clusterId === latest.clusterId && hasCommonNode(cluster.newest, latest.newest);
+    if (earlier.every(isItsPast) && !isAmbiguous(clusters)) return latest;
+    throw severalClustersError(
+        clusters,
+        "Name the snapshot that you want: `portcullis snapshot list` shows all. A cluster that has taken a lost one's place does not have its data.",
+    );
+}
+
+function severalClustersError(clusters: readonly Cluster[], remedy: string): SnapshotRefused {
     const problem = `The folder has snapshots of ${clusters.length} clusters, and each has a latest one: ${describeClusters(clusters)}.`;
     return new SnapshotRefused(problem, remedy);
 }

@@ -6,8 +6,8 @@ import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { parseManifest } from "../../../provider/vault/snapshot/manifest";
 import { manifestKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { lastSavedFirst, listSnapshots, type StoredSnapshot } from "./catalogue";
-import { groupByCluster, listActiveClusters } from "./clusters";
-import { selectRetained } from "./prune";
+import { groupByCluster, listActiveClusters, selectDispensable } from "./clusters";
+import { selectExpired } from "./prune";
 import { writeReceipt } from "./receipt";
 import { requireNoNewerDamage, streamVerifiedSnapshot, verifySnapshot, type SnapshotRef } from "./verify";
 
@@ -33,11 +33,16 @@ export function selectForCopying(
 ): readonly StoredSnapshot[] {
     const copies = new Map(target.map((copy) => [copy.id, copy]));
     const both = new Map([...copies, ...source.map((original) => [original.id, original] as const)]);
-    const selected = groupByCluster([...both.values()]).flatMap((cluster) => {
-        const ownCopies = cluster.snapshots.flatMap(({ id }) => copies.get(id) ?? []);
-        return [...selectRetained(cluster, keepLast)].filter(
+    const clusters = groupByCluster([...both.values()]);
+    const expired = clusters.flatMap((cluster) => selectExpired(cluster, keepLast));
+    const skipped = selectDispensable(clusters, expired);
+    const selected = clusters.flatMap(({ snapshots }) => {
+        const ownCopies = snapshots.flatMap(({ id }) => copies.get(id) ?? []);
+        return snapshots.filter(
             (snapshot) =>
-                !copies.has(snapshot.id) && ownCopies.every((copy) => lastSavedFirst(snapshot, copy) < 0),
+                !skipped.has(snapshot) &&
+                !copies.has(snapshot.id) &&
+                ownCopies.every((copy) => lastSavedFirst(snapshot, copy) < 0),
         );
     });
     return selected.sort(lastSavedFirst).reverse();

@@ -10,7 +10,7 @@ import {
     type Catalogue,
     type StoredSnapshot,
 } from "./catalogue";
-import { findClusterToPrune, groupByCluster, type Cluster } from "./clusters";
+import { findClusterToPrune, groupByCluster, selectDispensable, type Cluster } from "./clusters";
 
 export interface PruneSelection {
     /** The snapshots that stay, of every cluster. */
@@ -18,40 +18,28 @@ export interface PruneSelection {
     readonly drop: readonly StoredSnapshot[];
     /** What earlier prunes left of the snapshots that they deleted. */
     readonly orphans: Catalogue["orphans"];
-    /** Why nothing is deleted, if the folder's clusters are the reason. */
+    /** Why snapshots stay that the number to keep does not explain. */
     readonly notice: string | undefined;
 }
 
 /**
- * Selects the snapshots of a cluster that stay: the newest `keepLast` by modification time, and by the time in the
- * name. Neither time is reliable alone: copying an object resets its modification time, and the uploader can choose any
- * name. The last one that passed a drill stays too, as do the last that had a drill, and one that has neither failed any
- * nor been written again.
+ * Selects the snapshots that a cluster no longer needs. The newest `keepLast` stay, by modification time and by the time
+ * in the name. Neither time is reliable alone: copying an object resets its modification time, and the uploader can
+ * choose any name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not
+ * failed any, if possible one that was not written again.
  */
-export function selectRetained({ snapshots }: Cluster, keepLast: number): ReadonlySet<StoredSnapshot> {
+export function selectExpired({ snapshots }: Cluster, keepLast: number): readonly StoredSnapshot[] {
     const newest = [newestFirst, newestNameFirst].flatMap((order) =>
         [...snapshots].sort(order).slice(0, keepLast),
     );
-    const retained = new Set(
-        [
-            ...newest,
-            snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed"),
-            snapshots.find(({ drill }) => drill !== undefined),
-            [...newest, ...snapshots].find(({ drill }) => drill?.result !== "failed"),
-            [...newest, ...snapshots].find(
-                ({ drill, isRewritten }) => drill?.result !== "failed" && !isRewritten,
-            ),
-        ].filter((snapshot) => snapshot !== undefined),
-    );
-    // A snapshot from another address may need an older one, with the same nodes, to count as this cluster's.
-    let parts = groupByCluster([...retained]).length;
-    for (const snapshot of snapshots) {
-        if (parts === 1 || retained.has(snapshot)) continue;
-        const partsWithIt = groupByCluster([...retained, snapshot]).length;
-        if (partsWithIt < parts) retained.add(snapshot);
-        parts = Math.min(parts, partsWithIt);
-    }
-    return retained;
+    const unfailed = [...newest, ...snapshots].filter(({ drill }) => drill?.result !== "failed");
+    const retained = new Set([
+        ...newest,
+        snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed"),
+        snapshots.find(({ drill }) => drill !== undefined),
+        unfailed.find(({ isRewritten }) => !isRewritten) ?? unfailed[0],
+    ]);
+    return snapshots.filter((snapshot) => !retained.has(snapshot));
 }
 
 /**
@@ -71,12 +59,15 @@ export function selectForPruning(
             "Give a whole number, at least 1.",
         );
     }
-    const { cluster, notice } = findClusterToPrune(groupByCluster(good), savedBy);
-    const retained = cluster && selectRetained(cluster, keepLast);
-    const dropped = new Set(cluster?.snapshots.filter((snapshot) => retained?.has(snapshot) === false));
+    const clusters = groupByCluster(good);
+    const { cluster, notice } = findClusterToPrune(clusters, savedBy);
+    const expired = cluster === undefined ? [] : selectExpired(cluster, keepLast);
+    const proven = expired.filter(({ nodes }) => nodes !== undefined);
+    const dropped = selectDispensable(clusters, proven);
     const oldestRetained = cluster && (good[keepLast - 1] ?? good.at(-1));
+    const unread = `Snapshots that release 0.6.0 or earlier saved are kept (${expired.length - proven.length}), because only their archives show whose they are, and could not be read. To delete them, run \`portcullis snapshot prune\` once with s3:GetObject on the archives.`;
     return {
-        notice,
+        notice: proven.length < expired.length ? unread : notice,
         keep: good.filter((snapshot) => !dropped.has(snapshot)),
         drop: good.filter((snapshot) => dropped.has(snapshot)),
         orphans: orphans.filter(

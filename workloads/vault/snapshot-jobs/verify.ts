@@ -6,7 +6,7 @@ import {
     type StateListener,
 } from "../../../provider/vault/snapshot/archive/archive";
 import { listSnapshots, newestFirst, newestNameFirst, type Catalogue } from "./catalogue";
-import { findCurrentCluster, groupByCluster, severalClustersError, type Cluster } from "./clusters";
+import { findCurrentCluster, findOnlyCluster, groupByCluster, type Cluster } from "./clusters";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
     validateLocation,
@@ -38,12 +38,7 @@ export async function findSnapshot(
 ): Promise<SnapshotRef> {
     if (name !== "latest") return readSnapshot(store, location, name);
     const catalogue = await listSnapshots(store, location);
-    const clusters = groupByCluster(catalogue.good);
-    if (clusters.length <= 1) return selectLatest(catalogue, clusters[0], location);
-    throw severalClustersError(
-        clusters,
-        "Name the snapshot that you want: `portcullis snapshot list` shows all. A cluster that has taken a lost one's place does not have its data.",
-    );
+    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good)), location);
 }
 
 /**

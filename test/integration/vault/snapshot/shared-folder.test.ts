@@ -5,6 +5,8 @@ import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { openS3 } from "../../../../provider/shared/bucket/s3";
+import type { ObjectStore } from "../../../../provider/shared/bucket/store";
+import { manifestKey } from "../../../../provider/vault/snapshot/names";
 import { CREDENTIALS, REGION } from "../../../../tools/services/aws/moto-calls";
 import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
 import { renderKmsSeal } from "../../../../tools/services/vault/seals";
@@ -41,6 +43,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
         let ground: SnapshotGround;
         let production: Server;
         let staging: Server;
+        let store: ObjectStore;
         const ends: (() => unknown)[] = [];
         const saved = { production: new Array<Saved>(), staging: new Array<Saved>() };
 
@@ -99,7 +102,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             ends.push(ground.close);
             [production, staging] = await Promise.all([startServer("production"), startServer("staging")]);
             await withEnvironment({ ...CREDENTIALS, AWS_EC2_METADATA_DISABLED: "true" }, async () => {
-                const store = await openS3({
+                store = await openS3({
                     bucket: ground.bucket,
                     region: REGION,
                     endpoint: ground.moto.url,
@@ -160,6 +163,27 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             assert.equal(clone.clusterId, original?.clusterId);
             for (const line of ["prune --keep-last 1", "prune --keep-last 1 --saved-by staging"])
                 assert.match((await run(line)).out, /"deleted":\[\]/);
+        });
+
+        it("tells the two apart by their archives, if release 0.6.0 saved both", async () => {
+            const clone = { ...staging, role: production.role };
+            const PORTCULLIS_SNAPSHOT_PREFIX = "old/";
+            const ids: string[] = [];
+            for (const server of [production, production, clone, clone, clone]) {
+                const { out } = await run("save", server, { PORTCULLIS_SNAPSHOT_PREFIX });
+                ids.push(savedSchema.parse(JSON.parse(out)).manifest.id);
+            }
+            const newFields = new Set(["address", "nodes", "previous"]);
+            for (const id of ids.slice(0, -1)) {
+                const key = manifestKey({ ...LOCATION, prefix: PORTCULLIS_SNAPSHOT_PREFIX }, id);
+                const old: unknown = JSON.parse((await store.getText(key)) ?? "", (name, value: unknown) =>
+                    newFields.has(name) ? undefined : value,
+                );
+                await store.put(key, JSON.stringify(old), { overwrite: true });
+            }
+            const { code, err } = await run("prune --keep-last 1 --prefix old/");
+            assert.equal(code, 0, err);
+            assert.deepEqual(await listIds("list --prefix old/"), [ids[0], ids[1], ids[4]]);
         });
     });
 }

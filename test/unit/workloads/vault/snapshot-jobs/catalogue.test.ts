@@ -17,6 +17,7 @@ import {
     snapshotKey,
 } from "../../../../../provider/vault/snapshot/names";
 
+const ORIGIN = { savedBy: "main", nodes: ["1@main"] };
 const PLACE = { prefix: "vault/", cluster: "main" };
 const seconds = fc.integer({ min: 0, max: 4_000_000_000 }).map((each) => new Date(each * 1_000));
 
@@ -86,7 +87,7 @@ const buckets = fc
             const id = formatSnapshotId(savedAt, index);
             const object = (key: string) => ({ key, size: 1, lastModified: new Date(modified * 1_000) });
             const snapshot = object(snapshotKey(PLACE, id));
-            const text = JSON.stringify(buildManifest("main", savedAt, index));
+            const text = JSON.stringify({ ...buildManifest("main", savedAt, index), ...ORIGIN });
             const manifest = { ...object(manifestKey(PLACE, id)), text };
             if (kind === "good") return [manifest, snapshot];
             if (kind === "incomplete") return [snapshot];
@@ -104,7 +105,7 @@ function snapshotAt(saved: number, modified: number): readonly [ReadObject, Read
             key: manifest,
             size: 1,
             lastModified,
-            text: JSON.stringify(buildManifest("main", new Date(saved * 1_000), saved)),
+            text: JSON.stringify({ ...buildManifest("main", new Date(saved * 1_000), saved), ...ORIGIN }),
         },
         { key: snapshot, size: 1, lastModified },
     ];

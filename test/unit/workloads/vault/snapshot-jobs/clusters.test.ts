@@ -6,6 +6,7 @@ import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vaul
 import { buildArchive, LOCATION, MemoryStore } from "../../../provider/vault/snapshot/fixture";
 import { fillFolder, idOf, listDays, PROD, recordDrill, STAGING } from "./folder";
 
+const CLONE = { ...STAGING, server: "clone", clusterId: "prod", restoredFrom: "prod" };
 /** Capitals are saved by a VaultBackup. */
 const ORIGINS = {
     p: PROD,
@@ -13,22 +14,28 @@ const ORIGINS = {
     P: { ...PROD, savedBy: "prod" },
     S: { ...STAGING, savedBy: "staging" },
     // A new cluster in production's place.
-    n: { ...PROD, clusterId: "new" },
-    N: { ...PROD, clusterId: "new", savedBy: "prod" },
-    // Staging, restored from production's snapshot. The second has production's names in another Kubernetes cluster.
-    c: { ...STAGING, clusterId: "prod" },
-    C: { ...PROD, savedBy: "staging" },
+    n: { ...PROD, server: "new", clusterId: "new" },
+    N: { ...PROD, server: "new", clusterId: "new", savedBy: "prod" },
+    // Staging, restored from production's snapshot.
+    c: CLONE,
+    R: { ...CLONE, savedBy: "staging" },
+    // The same in another Kubernetes cluster: with production's address, and then with its nodes' names too.
+    a: { ...CLONE, address: PROD.address },
+    w: { ...CLONE, address: PROD.address, nodes: PROD.nodes },
+    C: { ...CLONE, address: PROD.address, nodes: PROD.nodes, savedBy: "staging" },
+    // Such servers without a canary. The second has had fewer elections.
+    b: { clusterId: "prod", address: PROD.address, nodes: STAGING.nodes },
+    e: { clusterId: "prod", address: PROD.address, nodes: PROD.nodes, term: 2 },
     // Production through a tunnel, and with new nodes.
     t: { ...PROD, address: "https://127.0.0.1:8200" },
-    u: { ...PROD, nodes: ["p3"] },
+    u: { ...PROD, nodes: ["3@p"] },
+    U: { ...PROD, nodes: ["3@p"], savedBy: "prod" },
     // The restored server through the same tunnel.
-    v: { ...PROD, address: "https://127.0.0.1:8200", nodes: ["s1"] },
-    // With a canary: production after its save of the second day, and a server that was restored from that snapshot.
-    Q: { ...PROD, savedBy: "prod", previous: "2026-01-02T00:00:00.000Z" },
-    R: { ...STAGING, clusterId: "prod", savedBy: "staging", previous: "2026-01-01T00:00:00.000Z" },
-    // As release 0.6.0 and earlier saved them.
-    o: { clusterId: "prod" },
-    z: { clusterId: "staging" },
+    v: { ...CLONE, address: "https://127.0.0.1:8200" },
+    // As release 0.6.0 and earlier saved production, staging and the restored server.
+    o: { ...PROD, isOld: true },
+    z: { ...STAGING, isOld: true },
+    k: { ...CLONE, isOld: true },
 };
 const fill = (history: string) => fillFolder(history, ORIGINS);
 
@@ -50,19 +57,26 @@ describe("prune", () => {
         ["all old manifests before its first save", "ooo", "staging", [1, 2, 3]],
         ["the original's, beside a cluster that was restored from it", "PCPC", "staging", [1, 3, 4]],
         ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
-        ["its own, beside a restored cluster that an old release saves", "Poo", "prod", [1, 2, 3]],
+        ["all of a restored cluster that an old release saves", "PkkP", "prod", [2, 3, 4]],
+        ["the original's, if an old release saved the restored server last", "ookkRR", "staging", [1, 2, 6]],
+        ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 3, 5]],
+        ["none of its old manifests, after the upgrade has replaced every node", "ooUU", "prod", [4]],
+        ["the original's, beside a restored server at the same address", "ppaa", undefined, [1, 2, 4]],
+        ["the original's, beside one that has no canary either", "ppbb", undefined, [1, 2, 4]],
+        ["the original's, beside one that has its nodes' names too", "ppwww", undefined, [1, 2, 3, 5]],
+        ["the original's, beside one that only its Raft term gives away", "ppee", undefined, [1, 2, 4]],
         ["another cluster's old manifests, but not its own", "oozzS", "staging", [1, 2, 5]],
         ["the original's old manifests, if the restored server saves first", "ooRR", "staging", [1, 2, 4]],
-        ["none of its own old manifests, if the restored server saves first", "ooRQ", "prod", [3, 4]],
+        ["none of its own old manifests, if the restored server saves first", "ooRP", "prod", [3, 4]],
         ["the original's, beside a restored server behind the same tunnel", "ttvv", undefined, [1, 2, 4]],
-        ["only the newest of one cluster, however it was saved", "optuP", undefined, [5]],
+        ["only the newest of one cluster, however it was saved", "optpuU", undefined, [6]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
         await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         expect(await listDays(store)).toEqual(days);
     });
 
-    test.each(["pspsps", "ppsss", "ppcc", "ozoz", "PSPS"])(
+    test.each(["pspsps", "ppsss", "ppcc", "papa", "ppwpw", "okok", "ozoz", "PSPS"])(
         "without a name, deletes nothing after %s, and says why",
         async (history) => {
             const { drop, notice } = await pruneSnapshots(await fill(history), LOCATION, 1);
@@ -78,12 +92,35 @@ describe("prune", () => {
     });
 
     test("does not split a cluster in two, of which one would stay for ever", async () => {
-        const store = await fill("pptu");
-        await pruneSnapshots(store, LOCATION, 2);
-        expect(await listDays(store)).toEqual([2, 3, 4]);
-        store.addSnapshot(await buildArchive(), 5, ORIGINS.u);
-        await pruneSnapshots(store, LOCATION, 2);
-        expect(await listDays(store)).toEqual([4, 5]);
+        const store = await fill("pptpuuu");
+        await recordDrill(store, 1, "passed");
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([1, 4, 5, 7]);
+        await recordDrill(store, 7, "passed");
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([7]);
+    });
+
+    test("keeps old manifests whose archives it cannot read, says how to delete them, and still restores", async () => {
+        const store = await fill("ooPP");
+        const { get } = store;
+        store.get = async function* () {
+            yield await Promise.reject(new Error("denied"));
+        };
+        const { notice } = await pruneSnapshots(store, { ...LOCATION, savedBy: "prod" }, 1);
+        expect(notice).toContain("s3:GetObject");
+        expect(await listDays(store)).toEqual([1, 2, 3, 4]);
+        expect((await findSnapshot(store, LOCATION, "latest")).manifest.id).toBe(idOf(4));
+        store.get = get;
+        expect((await pruneSnapshots(store, LOCATION, 1)).notice).toBeUndefined();
+        expect(await listDays(store)).toEqual([4]);
+    });
+
+    test("does not take a damaged archive for a link between two clusters", async () => {
+        const store = await fill("ookkR");
+        store.objects.get(`vault/${idOf(3)}.snap`)?.fill(0);
+        await pruneSnapshots(store, { ...LOCATION, savedBy: "staging" }, 1);
+        expect(await listDays(store)).toEqual([1, 2, 3, 5]);
     });
 
     test.each<[string, Record<number, "passed" | "failed">, number[]]>([
@@ -147,7 +184,7 @@ describe("prune", () => {
 });
 
 describe("latest", () => {
-    test.each(["ps", "pn", "PN", "pc", "PC", "oz", "tv", "oQ"])(
+    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "ok"])(
         "is refused for a restore after %s",
         async (history) => {
             const store = await fill(history);
@@ -158,16 +195,28 @@ describe("latest", () => {
         },
     );
 
-    test.each(["opt", "Ptp", "puP", "tup"])("is the one cluster's newest after %s", async (history) => {
-        expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
+    test.each(["opt", "Ptp", "puU", "tpu", "ooU"])(
+        "is the one cluster's newest after %s",
+        async (history) => {
+            expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
+        },
+    );
+
+    test("is the newest after a restore in place, but not if both servers go on saving", async () => {
+        expect((await findSnapshot(await fill("ppww"), LOCATION, "latest")).manifest.id).toBe(idOf(4));
+        await expect(findSnapshot(await fill("ppwpw"), LOCATION, "latest")).rejects.toThrow("2 clusters");
     });
 
     test("is the later of two overlapping saves, although the earlier one ended last", async () => {
         const store = new MemoryStore();
         // This bucket's clock starts on the first of February.
-        const { manifest } = store.addSnapshot(await buildArchive(), 32, PROD);
+        const { manifest } = store.addSnapshot(await buildArchive(), 32, { nodes: PROD.nodes });
         const savedAt = "2026-01-31T23:59:00.000Z";
-        store.addSnapshot(await buildArchive(), 31, { ...PROD, id: "20260131T235900Z-42", savedAt });
+        store.addSnapshot(await buildArchive(), 31, {
+            nodes: PROD.nodes,
+            id: "20260131T235900Z-42",
+            savedAt,
+        });
         expect((await findSnapshot(store, LOCATION, "latest")).manifest).toEqual(manifest);
     });
 
@@ -238,7 +287,7 @@ describe("the copy", () => {
 
     test("only warns of a replaced cluster's changed snapshot", async () => {
         const [source, target] = [await fill("pn"), new MemoryStore()];
-        source.objects.set(`vault/${idOf(1)}.snap`, Buffer.alloc((await buildArchive()).length));
+        source.objects.get(`vault/${idOf(1)}.snap`)?.fill(0);
         expect(await copy(source, target, 1)).toEqual([expect.stringContaining(idOf(1))]);
         expect(await listDays(target)).toEqual([2]);
     });
