@@ -216,10 +216,10 @@ export interface VaultPkiArgs extends LockoutArgs {
     /** Whether `destroy` and removing the component are refused. Either would cut off its clients. Default: true. */
     deletionProtection?: boolean;
     /**
-     * Whether to take over what a VaultPki of another stack, or of version 0.2.0 or earlier, has at this component's
-     * paths, as after a rebuild, and mounts that are empty. What they would lose needs `allowLockout`, and `destroy`
-     * treats them like its other resources. It never takes others' roles or policies, or their mounts in use. This
-     * component's own objects are taken over even without it. Default: false.
+     * Whether to take over what a VaultPki of another stack has at this component's paths, as after a rebuild, and mounts
+     * that are empty. What they would lose needs `allowLockout`, and `destroy` treats them like its other resources. It
+     * never takes others' roles or policies, or their mounts in use. This component's own objects are taken over even
+     * without it. Default: false.
      */
     adopt?: boolean;
 }

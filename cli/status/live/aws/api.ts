@@ -46,7 +46,7 @@ function foreignAnswerError(call: string): PortcullisError {
     });
 }
 
-/** Leaves a part out if AWS denies it. Only for a right that the component's check did not need in release 0.5.0. */
+/** Leaves a part out if AWS denies it. Only for a right that the manual lists as optional. */
 export function skipIfDenied(subject: string, part: Promise<Part>): Promise<Part> {
     return part.catch((error: unknown) => {
         if (!(error instanceof AwsRefusal && error.awsCode.startsWith("AccessDenied"))) throw error;

@@ -87,7 +87,7 @@ export class Survey {
         }
     }
 
-    /** Runs a part for which tokens of earlier releases may lack the right. */
+    /** Runs a part whose right the manual lists as optional. */
     async ifAllowed(subject: string, check: () => Promise<void>): Promise<void> {
         await check().catch((error: unknown) => {
             if (!(error instanceof VaultRefusal) || error.status !== 403) throw error;
