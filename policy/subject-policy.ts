@@ -2,7 +2,7 @@
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { findOpenSubjects } from "../provider/aws/open-subjects";
 import { toEngineTypes } from "../provider/engine/engine-names";
-import { accessSchema } from "../provider/shared/access/gate";
+import { readRecordedAccess } from "../provider/stored-record";
 import { resolvePolicySettings, type AccessPolicyOptions } from "./options";
 import { unwrapProperties } from "./properties";
 
@@ -15,10 +15,8 @@ export function createOpenSubjectPolicy(options: AccessPolicyOptions): ResourceV
         severity: "critical",
         validateResource: ({ type, props }, report) => {
             if (!toEngineTypes("shared:AccessRecord").includes(type)) return;
-            const { access, secretAccess } = unwrapProperties(props);
             // A record that is not known yet passes, and is checked again in the deployment.
-            const { gates = [] } =
-                accessSchema.safeParse(secretAccess).data ?? accessSchema.safeParse(access).data ?? {};
+            const { gates = [] } = readRecordedAccess(unwrapProperties(props)) ?? {};
             for (const { text, remedy } of gates.flatMap((gate) => findOpenSubjects(gate) ?? []))
                 report(`${text} ${remedy}`);
         },

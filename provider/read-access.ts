@@ -1,7 +1,6 @@
 /** Reads from a stack's resources who gets in at each component's gates, and what expires there. */
 import { z } from "zod";
 import { describeQuorumAccess } from "./cloudhsm/access";
-import { completeRecord } from "./complete-record";
 import { hasEncrypted } from "./engine/exported-state";
 import {
     filterByToken,
@@ -15,7 +14,8 @@ import {
 } from "./engine/stored-resources";
 import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
 import { readSignedExpiries } from "./pki/history/expiries";
-import { accessSchema, type Access } from "./shared/access/gate";
+import { mapEntries, type Access, type Entry, type Expiry } from "./shared/access/gate";
+import { storedRecordSchema, upgradeRecord } from "./stored-record";
 import { describeInitializationAccess } from "./vault/initialization/access";
 import type { GateKey, TypeToken } from "./catalogue";
 
@@ -28,13 +28,7 @@ export interface ComponentAccess extends Owner {
     readonly unread: readonly UnreadResource[];
 }
 
-/** `secretAccess` is used if it is readable. It repeats `access`, and adds the entries that are derived from secrets. */
-const recordSchema = z.object({
-    componentType: z.string(),
-    componentName: z.string(),
-    access: accessSchema,
-    secretAccess: accessSchema.optional().catch(undefined),
-});
+const recordSchema = storedRecordSchema.extend({ componentType: z.string(), componentName: z.string() });
 
 const RESOURCE_GATES = {
     "vault:VaultInitialization": describeInitializationAccess,
@@ -62,11 +56,24 @@ export function readAccess(
 
 function readRecords(resources: readonly StoredResource[]): readonly AccessPart[] {
     const { parsed, unread } = parseResources(resources, "shared:AccessRecord", recordSchema);
-    const parts = parsed.map(({ owner, state: { componentType, componentName, access, secretAccess } }) => ({
-        owner: { id: owner.id, type: componentType, name: componentName },
-        ...completeRecord(secretAccess ?? access),
-    }));
+    const parts = parsed.map(({ owner, state }) => {
+        const { access, secretAccess: { gates, expiries } = access } = upgradeRecord(state);
+        return {
+            owner: { id: owner.id, type: state.componentType, name: state.componentName },
+            gates: mapEntries(gates, (entry) => addSecretIdEnd(entry, expiries)),
+            expiries,
+        };
+    });
     return [...parts, ...unread];
+}
+
+/** Vault reports the end of a secret id only after the gate has been described. */
+function addSecretIdEnd(entry: Entry, expiries: readonly Expiry[]): Entry {
+    if (entry.conditions.appRole === undefined) return entry;
+    const secretId = expiries.find(({ what }) =>
+        what.startsWith(`the newest secret id of the AppRole ${entry.who} of `),
+    );
+    return secretId === undefined ? entry : { ...entry, notAfter: secretId.at };
 }
 
 /** Describes the resources that are gates themselves, and so have no record. */

@@ -5,6 +5,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { digestValue } from "../../../provider/shared/access/confirmation";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import { applyTotalDenial } from "../../../provider/stored-record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
 import { resolvePlanned } from "../../shared/access/planned-values";
@@ -35,9 +36,6 @@ export const ROLE_TYPE = "aws:iam/role:Role";
 const MAX_PAIRS = 512;
 const ALL_RIGHTS = /^(\* on \*|arn:[\w-]+:iam::aws:policy\/AdministratorAccess)$/;
 const DENYING_POLICY = /^arn:[\w-]+:iam::aws:policy\/(AWSDenyAll|AWSCompromisedKeyQuarantine)/;
-
-/** A denial without a condition, or a managed policy or boundary that is nothing else. */
-const DENIES_ALL = /^(a denial of \*(:\*)? on \*|(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll)$/;
 
 const listSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
 const statementSchema = z.looseObject({
@@ -139,12 +137,6 @@ export function describeRights(policies: unknown, adoptedBoundary?: unknown): Ri
     });
 }
 
-/** A role that is denied everything has no rights, whatever its other policies allow. */
-function applyTotalDenial<Holder extends Rights>(holder: Holder): Holder {
-    if (holder.limits?.some((limit) => DENIES_ALL.test(limit)) !== true) return holder;
-    return { ...holder, rights: [], ...(holder.hasAllRights === true && { hasAllRights: false }) };
-}
-
 /** Lists each action with each resource, so that neither a policy's name nor the order of its parts matters. */
 function describeDocument(policy: unknown): readonly Permission[] {
     const document = typeof policy === "string" ? (tryParseJson(policy) ?? policy) : policy;
@@ -200,8 +192,7 @@ function abbreviate(value: unknown): string {
 export function withRights(gates: readonly Gate[], describe: (role: string) => Rights): Gate[] {
     const byRole = new Map<string, Rights>();
     return mapEntries(gates, (entry) => {
-        // Release 0.4.0 recorded the rights that a denial of everything takes away.
-        if (entry.rights !== undefined) return applyTotalDenial(entry);
+        if (entry.rights !== undefined) return entry;
         const role = readCondition(entry.conditions.role) ?? "";
         const rights = byRole.get(role) ?? describe(role);
         byRole.set(role, rights);

@@ -18,6 +18,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
+import type { History } from "../../../provider/stored-record";
 import { formatParagraph } from "../../../provider/shared/access/table";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
@@ -34,7 +35,7 @@ import type { Grants } from "./grants";
 import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
 import { declareRecord, type Completion } from "./record";
-import type { History, RecordContent } from "./stored-access";
+import type { RecordContent } from "./stored-access";
 import { readSettings } from "./unchecked-arguments";
 
 export interface AccessCheck {
@@ -183,7 +184,6 @@ async function reportChange<Inputs extends object, Rights extends object>(
     );
     const isKnown = known.length === settings.length && change.hasUnknownItem !== true;
     const history = canonicalJson({
-        previous: stored.previous,
         protect,
         settings: Object.fromEntries(known),
     } satisfies History);

@@ -16,7 +16,7 @@ export const accessRecordSchema = z.object({
     history: z.string().optional(),
     protectedCount: z.number(),
 });
-export type AccessRecordState = z.output<typeof accessRecordSchema>;
+type AccessRecordState = z.output<typeof accessRecordSchema>;
 
 /** How long the tokens and certificates of a role in Vault last, and which names the latter may have. */
 export const ROLE_LIMITS = `tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod secretIdTtl

@@ -1,7 +1,7 @@
 /** Compares the identity provider and the roles of FederatedCredentials with those in IAM. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { accessSchema } from "../../../../provider/shared/access/gate";
+import { readRecordedAccess } from "../../../../provider/stored-record";
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, joinParts, REFRESH_REMEDY } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";
@@ -36,7 +36,7 @@ async function checkFederation(
     const isUsed = (id: string): boolean =>
         !isShared || roles.some(({ assumeRolePolicy }) => assumeRolePolicy.includes(JSON.stringify(id)));
     const hasUnmanaged = filterByType(children, "shared:AccessRecord").some(({ outputs }) =>
-        accessSchema.safeParse(outputs.access).data?.gates.some(({ unmanaged }) => unmanaged !== undefined),
+        readRecordedAccess(outputs)?.gates.some(({ unmanaged }) => unmanaged !== undefined),
     );
     const aws = await connectToAws(children, context);
     const urns = new Set(children.map(({ urn }) => urn));

@@ -2,7 +2,8 @@
 import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { accessSchema, readCondition, type Entry } from "../../../../provider/shared/access/gate";
+import { readCondition, type Entry } from "../../../../provider/shared/access/gate";
+import { storedRecordSchema, upgradeRecord } from "../../../../provider/stored-record";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { filterByType, parseAll } from "../deployed";
 import { describeSetChange, otherTargetError, type Verdict } from "../probe";
@@ -61,8 +62,8 @@ export async function checkSignIn(children: readonly ExportedResource[], survey:
     survey.compareAuthMounts(children, liveMounts);
     const roles = parseAll(children, JWT_ROLE_TYPE, roleSchema);
     // The configurations are encrypted in the state, but the record has what they admit.
-    const entries = parseAll(children, "shared:AccessRecord", z.object({ access: accessSchema })).flatMap(
-        ({ access }) => access.gates.flatMap((gate) => gate.entries),
+    const entries = parseAll(children, "shared:AccessRecord", storedRecordSchema).flatMap((record) =>
+        upgradeRecord(record).access.gates.flatMap((gate) => gate.entries),
     );
     for (const { path } of mounts) {
         differences.push(...(await compareConfig(path, entries, survey)));

@@ -1,0 +1,93 @@
+/** Reads an AccessRecord of any release in today's shape, for components, `status` and policy packs alike. */
+import { z } from "zod";
+import { tryParseJson } from "./shared/json";
+import { accessSchema, mapEntries, type Access, type Entry, type Expiry } from "./shared/access/gate";
+import { settingSchema } from "./shared/access/unchecked";
+
+const historySchema = z.object({
+    /** The items of `protect` that are not secret. */
+    protect: z.array(z.string()),
+    settings: z.record(z.string(), settingSchema),
+});
+export type History = z.output<typeof historySchema>;
+
+/** A symbol stands for a part that an export has encrypted, or that a policy pack does not know yet. */
+function unlessEncrypted<Schema extends z.ZodType>(schema: Schema) {
+    return z.preprocess(
+        (value) => (typeof value === "symbol" ? undefined : (value ?? undefined)),
+        schema.optional(),
+    );
+}
+
+export const storedRecordSchema = z.object({
+    access: accessSchema,
+    secretAccess: unlessEncrypted(accessSchema),
+    secretRevision: unlessEncrypted(z.number()),
+    attempt: unlessEncrypted(z.number()),
+    history: unlessEncrypted(z.string().transform(tryParseJson).pipe(historySchema)),
+});
+
+export interface StoredRecord {
+    readonly access: Access;
+    /** The complete description, if a part of it is secret. */
+    readonly secretAccess: Access | undefined;
+    readonly secretRevision: number;
+    readonly attempt: number;
+    /** Undefined if it is encrypted, or was never recorded, as up to release 0.3.0. */
+    readonly history: History | undefined;
+}
+
+/**
+ * Entries of releases up to 0.3.0 stay without rights, which only the deployed policies can tell.
+ * @param secretNames the outputs that the state has encrypted
+ */
+export function upgradeRecord(
+    { access, secretAccess, secretRevision = 0, attempt = 0, history }: z.output<typeof storedRecordSchema>,
+    secretNames: readonly string[] = [],
+): StoredRecord {
+    // The plugin of 0.3.0 encrypted the secrets in `access`, but did not mark the entries that have them.
+    const marks = history === undefined && secretNames.includes("access") && { isSecret: true };
+    const upgrade = ({ gates, expiries }: Access): Access => ({
+        gates: mapEntries(gates, (entry) => ({ ...applyTotalDenial(entry), ...marks })),
+        expiries: expiries.map(addLateStep),
+    });
+    return {
+        access: upgrade(access),
+        secretAccess: secretAccess && upgrade(secretAccess),
+        secretRevision,
+        attempt,
+        history,
+    };
+}
+
+/** Returns all that can be read of who gets in, or undefined if the properties are no record. */
+export function readRecordedAccess(properties: unknown): Access | undefined {
+    const stored = storedRecordSchema.safeParse(properties).data;
+    const record = stored && upgradeRecord(stored);
+    return record?.secretAccess ?? record?.access;
+}
+
+/** A denial without a condition, or a managed policy or boundary that is nothing else. */
+const DENIES_ALL = /^(a denial of \*(:\*)? on \*|(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll)$/;
+
+/** A role that is denied everything has no rights. Release 0.4.0 recorded them all the same. */
+export function applyTotalDenial<Holder extends Pick<Entry, "limits" | "hasAllRights">>(
+    holder: Holder,
+): Holder {
+    if (holder.limits?.some((limit) => DENIES_ALL.test(limit)) !== true) return holder;
+    return { ...holder, rights: [], ...(holder.hasAllRights === true && { hasAllRights: false }) };
+}
+
+const EXPIRED_SAML_STEP =
+    "Add a new certificate at the identity provider, unless it has one, and deploy its new metadata with the old in `saml.formerMetadata`. AWS goes on accepting the expired key. If nobody can sign in, deploy as a break-glass identity or root.";
+const EXPIRED_SSH_STEP =
+    "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`, which needs no SSH. Workers get it with the next rotation or hourly check.";
+
+/** These two stored steps only work in time. */
+function addLateStep(expiry: Expiry): Expiry {
+    if (expiry.renewal.startsWith("Add a new certificate at the identity provider"))
+        return { afterExpiry: EXPIRED_SAML_STEP, ...expiry };
+    return expiry.renewal.startsWith("Set a later `expiry-time`")
+        ? { afterExpiry: EXPIRED_SSH_STEP, ...expiry }
+        : expiry;
+}
