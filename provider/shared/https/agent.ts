@@ -1,10 +1,12 @@
 /** Defines the HTTP agents for all outgoing connections. They use the environment's proxy, and always verify TLS. */
 import { Agent as HttpAgent, type AgentOptions, type ClientRequest, type ClientRequestArgs } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
-import { isIPv6, type Socket } from "node:net";
+import { connect, isIP } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { defaultPort, normalizeHost } from "./no-proxy";
 import { findProxy } from "./proxy";
 import { createTlsContext, type TlsSettings } from "./trust";
-import { connectToProxy, Tunnel } from "./tunnel";
+import { formatAuthority, TunnelAgent } from "./tunnel";
 
 /** Declares a method of Node's agents that its types omit. */
 declare module "node:http" {
@@ -27,6 +29,7 @@ export function createAgent(address: URL, { caPem }: NetworkOptions = {}): HttpA
 /** The agent for https://. Behind a proxy, TLS runs inside a tunnel, so the server sees the client certificate. */
 export class SecureAgent extends HttpsAgent {
     readonly #caPem: string | undefined;
+    #tunnels: TunnelAgent | undefined;
 
     /** @throws OpenSSL's error if the client certificate or its key is unusable */
     constructor(tls: TlsSettings & { readonly serverName?: string | undefined }, pool: PoolOptions = {}) {
@@ -40,23 +43,15 @@ export class SecureAgent extends HttpsAgent {
         this.#caPem = tls.caPem;
     }
 
-    public override createConnection(options: ClientRequestArgs): ReturnType<HttpsAgent["createConnection"]> {
-        const authority = formatAuthority(options);
-        const proxy = findProxy(new URL(`https://${authority}`));
-        if (proxy === undefined) return super.createConnection(options);
-        const tunnel = new Tunnel(proxy, authority, this.#caPem);
-        const tunnelOptions = { ...options, socket: tunnel };
-        // The cast is safe, because Node's agent returns the socket that `tls.connect` creates.
-        const tlsSocket = super.createConnection(tunnelOptions) as Socket;
-        // The agent unrefs idle connections to let the process exit. Forward `ref` and `unref` to the tunnel's
-        // underlying socket, because that socket is what keeps the process alive.
-        for (const method of ["ref", "unref"] as const) {
-            tlsSocket[method] = () => {
-                tunnel.socket[method]();
-                return tlsSocket;
-            };
-        }
-        return tlsSocket;
+    public override addRequest(request: ClientRequest, options: ClientRequestArgs): void {
+        const proxy = findProxy(new URL(`https://${formatAuthority(options)}`));
+        if (proxy === undefined) super.addRequest(request, options);
+        else (this.#tunnels ??= new TunnelAgent(proxy, this.#caPem, this)).addRequest(request, options);
+    }
+
+    public override destroy(): void {
+        this.#tunnels?.destroy();
+        super.destroy();
     }
 }
 
@@ -85,12 +80,15 @@ export class PlainAgent extends HttpAgent {
     public override createConnection(options: ClientRequestArgs): ReturnType<HttpAgent["createConnection"]> {
         const proxy = findProxy(new URL(`http://${formatAuthority(options)}`));
         if (proxy === undefined) return super.createConnection(options);
-        return connectToProxy(proxy.name, this.#caPem);
+        const url = new URL(proxy.name.origin);
+        const address = {
+            host: normalizeHost(url.hostname),
+            port: Number(url.port || defaultPort(url.protocol)),
+        };
+        if (url.protocol === "http:") return connect(address);
+        const secureContext = createTlsContext({ caPem: this.#caPem });
+        // TLS does not allow an IP address as the server name (SNI). An empty name turns SNI off.
+        const servername = isIP(address.host) === 0 ? address.host : "";
+        return connectTls({ ...address, servername, secureContext, rejectUnauthorized: true });
     }
-}
-
-/** Returns `host:port`. Node fills in both before it calls an agent. */
-function formatAuthority({ host, port }: ClientRequestArgs): string {
-    const hostname = String(host);
-    return `${isIPv6(hostname) ? `[${hostname}]` : hostname}:${String(port)}`;
 }

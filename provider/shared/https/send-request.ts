@@ -67,7 +67,8 @@ function watchConnection(outgoing: ClientRequest): () => boolean {
     let isConnected = false;
     const readyEvent = outgoing.protocol === "http:" ? "connect" : "secureConnect";
     outgoing.on("socket", (socket) => {
-        if (outgoing.reusedSocket) isConnected = true;
+        // Node does not set `reusedSocket` for a request that waited in the agent's queue.
+        if (socket.bytesRead > 0) isConnected = true;
         else socket.once(readyEvent, () => (isConnected = true));
     });
     return () => isConnected;

@@ -1,108 +1,93 @@
-/** Connects to a host through an HTTP proxy, with the CONNECT method. */
-import { request, type ClientRequest } from "node:http";
-import { connect, isIP, type Socket } from "node:net";
-import { Duplex } from "node:stream";
-import { connect as connectTls } from "node:tls";
+/** Adapts `https-proxy-agent`, which opens tunnels with CONNECT, to this package's errors and deadlines. */
+import type { ClientRequest, ClientRequestArgs } from "node:http";
+import type { Agent } from "node:https";
+import { isIPv6, type Socket } from "node:net";
+import { HttpsProxyAgent } from "https-proxy-agent";
 import { getSystemCode } from "../error-code";
-import { TransportFailure, type FailureDetails } from "./failure";
-import { normalizeHost, defaultPort } from "./no-proxy";
-import type { Proxy, ProxyName } from "./proxy";
+import { TransportFailure } from "./failure";
+import type { Proxy } from "./proxy";
 import { createTlsContext } from "./trust";
 import { USER_AGENT } from "./user-agent";
 
 const CONNECT_TIMEOUT_MS = 15_000;
 
-/** Connects to the proxy itself. The proxy never gets a client certificate, and pinned CAs do not apply to it. */
-export function connectToProxy({ origin }: ProxyName, caPem: string | undefined): Socket {
-    const url = new URL(origin);
-    const host = normalizeHost(url.hostname);
-    const port = url.port === "" ? defaultPort(url.protocol) : Number(url.port);
-    if (url.protocol === "http:") return connect({ host, port });
-    const secureContext = createTlsContext({ caPem });
-    // TLS does not allow an IP address as the server name (SNI). An empty name turns SNI off.
-    const servername = isIP(host) === 0 ? host : "";
-    return connectTls({ host, port, servername, secureContext, rejectUnauthorized: true });
-}
+/** Serves the requests of `owner` that need the proxy, with the owner's TLS settings and in the owner's pool. */
+export class TunnelAgent extends HttpsProxyAgent<string> {
+    readonly #name: Proxy["name"];
+    /** The tunnels that are not open yet. The library closes them neither with their request nor with the agent. */
+    readonly #attempts = new Set<AbortController>();
 
-/**
- * A stream to a host through the proxy. Like a connecting socket, it accepts writes before it is open, so an HTTP agent
- * can track it and close it from the start. If it cannot be opened, it fails with a `TransportFailure`.
- */
-export class Tunnel extends Duplex {
-    /** The connection to the proxy. */
-    public readonly socket: Socket;
-    readonly #connectRequest: ClientRequest;
-    readonly #deadline: NodeJS.Timeout;
-    #isOpen = false;
+    constructor({ name, headers }: Proxy, caPem: string | undefined, owner: Agent) {
+        // The password is not part of the URL, which the library logs.
+        super(name.origin, {
+            keepAlive: owner.options.keepAlive,
+            maxSockets: owner.maxSockets,
+            headers: () => ({ "User-Agent": USER_AGENT, ...headers }),
+            // The proxy never gets a client certificate, and pinned CAs do not apply to it.
+            secureContext: createTlsContext({ caPem }),
+            rejectUnauthorized: true,
+        });
+        this.#name = name;
+        Object.assign(this, {
+            options: owner.options,
+            sockets: owner.sockets,
+            freeSockets: owner.freeSockets,
+        });
+    }
 
-    /** @param authority the target's `host:port` */
-    constructor({ name, headers }: Proxy, authority: string, caPem: string | undefined) {
-        super();
-        this.socket = connectToProxy(name, caPem).setNoDelay().setKeepAlive(true, 1_000);
-        const details = { proxy: name, host: authority };
-        const fail = (cause: Error): void => {
-            const code = getSystemCode(cause);
-            // `false` is `mayHaveSent`: no request can have reached the host yet.
-            this.destroy(new TransportFailure("proxyFailed", false, code, { ...details, cause }));
+    /** The library would guess this from the stack trace. */
+    public override isSecureEndpoint(): boolean {
+        return true;
+    }
+
+    /** Fails with a `TransportFailure` if the proxy refuses. The library would pass that on as the host's response. */
+    public override async connect(
+        request: ClientRequest,
+        options: Parameters<HttpsProxyAgent<string>["connect"]>[1],
+    ): Promise<Socket> {
+        const attempt = new AbortController();
+        const deadline = setTimeout(() => {
+            attempt.abort(systemError("ETIMEDOUT"));
+        }, CONNECT_TIMEOUT_MS);
+        const destroy = request.destroy.bind(request);
+        request.destroy = (error) => {
+            if (this.#attempts.has(attempt)) attempt.abort();
+            return destroy(error);
         };
-        this.#deadline = setTimeout(fail, CONNECT_TIMEOUT_MS, systemError("ETIMEDOUT"));
-        this.#connectRequest = request({
-            method: "CONNECT",
-            path: authority,
-            headers: { Host: authority, "User-Agent": USER_AGENT, Connection: "keep-alive", ...headers },
-            createConnection: () => this.socket,
-        });
-        this.#connectRequest.on("error", fail).on("connect", ({ statusCode = 0 }, _socket, head) => {
-            if (statusCode >= 200 && statusCode <= 299) this.#open(head);
-            else this.destroy(proxyStatusError(statusCode, details));
-        });
-        this.#connectRequest.end();
+        const answer: { statusCode?: number } = {};
+        request.once("proxyConnect", (response: object) => Object.assign(answer, response));
+        this.#attempts.add(attempt);
+        this.connectOpts.signal = attempt.signal;
+        let code = "ECONNRESET";
+        try {
+            const socket = await super.connect(request, options);
+            if (answer.statusCode === 200) return socket;
+        } catch (error) {
+            // Only the code is kept, because the library's messages quote the proxy.
+            code = getSystemCode(attempt.signal.reason ?? error) ?? code;
+        } finally {
+            clearTimeout(deadline);
+            this.#attempts.delete(attempt);
+        }
+        const { statusCode: status } = answer;
+        const details = { proxy: this.#name, host: formatAuthority(options) };
+        // `false` is `mayHaveSent`. A 5xx status means that the proxy could not reach the host, perhaps temporarily.
+        if (status !== undefined && status < 500)
+            throw new TransportFailure("proxyRefused", false, String(status), details);
+        // The AWS SDK uses the cause's code to decide whether to retry.
+        const cause = systemError(status === undefined ? code : "EHOSTUNREACH");
+        throw new TransportFailure("proxyFailed", false, String(status ?? code), { ...details, cause });
     }
 
-    #open(head: Buffer): void {
-        clearTimeout(this.#deadline);
-        this.#isOpen = true;
-        if (head.length > 0) this.push(head);
-        this.socket
-            .on("error", (error) => this.destroy(error))
-            .on("end", () => this.push(null))
-            .on("data", (chunk: Buffer) => {
-                if (!this.push(chunk)) this.socket.pause();
-            });
-        this.emit("open");
-    }
-
-    #whenOpen(action: () => void): void {
-        if (this.#isOpen) action();
-        else this.once("open", action);
-    }
-
-    public override _read(): void {
-        if (this.#isOpen) this.socket.resume();
-    }
-
-    public override _write(chunk: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
-        this.#whenOpen(() => this.socket.write(chunk, done));
-    }
-
-    public override _final(done: () => void): void {
-        this.#whenOpen(() => this.socket.end(done));
-    }
-
-    public override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-        clearTimeout(this.#deadline);
-        this.#connectRequest.destroy();
-        this.socket.destroy();
-        done(error);
+    public override destroy(): void {
+        for (const attempt of this.#attempts) attempt.abort();
     }
 }
 
-/** A 5xx status means that the proxy could not reach the host, perhaps temporarily. Other statuses are refusals. */
-function proxyStatusError(status: number, details: FailureDetails): TransportFailure {
-    if (status < 500) return new TransportFailure("proxyRefused", false, String(status), details);
-    // The AWS SDK uses the cause's code to decide whether to retry.
-    const cause = systemError("EHOSTUNREACH");
-    return new TransportFailure("proxyFailed", false, String(status), { ...details, cause });
+/** Returns `host:port`. Node fills in both before it calls an agent. */
+export function formatAuthority({ host, port }: Pick<ClientRequestArgs, "host" | "port">): string {
+    const hostname = String(host);
+    return `${isIPv6(hostname) ? `[${hostname}]` : hostname}:${String(port)}`;
 }
 
 function systemError(code: string): Error {

@@ -20,6 +20,7 @@ import { download } from "../../../provider/shared/https/download";
 import { sendHttpRequest, type HttpRequest } from "../../../provider/shared/https/send-request";
 import { explainFailure } from "../../../provider/shared/https/explain";
 import { TransportFailure } from "../../../provider/shared/https/failure";
+import { isConnected } from "../../../provider/vault/client/transport";
 import { findFreePorts } from "../../../tools/services/shared/server";
 import {
     findTinyproxy,
@@ -151,6 +152,61 @@ describe("the way to the network", () => {
             });
         });
         assert.deepEqual(proxy.takeRequests(), [tunnel(), tunnel()]);
+    });
+
+    it("knows that a request may have arrived if it waited for the connection of another", async () => {
+        const agent = pinned();
+        const [, second] = await proxied(() =>
+            Promise.all([get(secure, agent), failureOf(get(`${secure}/break`, agent))]),
+        );
+        assert.equal(second.mayHaveSent, true);
+    });
+
+    it("fails every waiting request if the proxy refuses", async () => {
+        const agent = pinned();
+        const failures = await proxied(
+            () => Promise.all([1, 2, 3].map(() => failureOf(get(secure, agent)))),
+            { https_proxy: proxy.host },
+        );
+        assert.deepEqual(
+            failures.map(({ reason }) => reason),
+            Array(3).fill("proxyRefused"),
+        );
+    });
+
+    it("shows its tunnels among the agent's sockets, and closes them with it", async () => {
+        const agent = pinned();
+        await proxied(() => get(secure, agent));
+        assert.equal(isConnected(agent), true);
+        agent.destroy();
+        assert.equal(isConnected(agent), false);
+    });
+
+    it("stops waiting for a silent proxy if the request is aborted, or its agent is closed", async () => {
+        for (const stop of ["abort", "destroy"]) {
+            const [agent, controller] = [pinned(), new AbortController()];
+            const silent = createPlainServer().on("connect", (_request, socket) => {
+                ends.push(() => socket.destroy());
+                socket.resume().on("end", () => socket.destroy());
+                if (stop === "abort") controller.abort();
+                else agent.destroy();
+            });
+            const { text } = await proxied(
+                () => failureOf(get(secure, agent, { signal: controller.signal })),
+                { https_proxy: await serve(silent) },
+            );
+            assert.doesNotMatch(text, /timeout|ETIMEDOUT/);
+        }
+    });
+
+    it("keeps the proxy's password out of the library's debug output", async () => {
+        const script = `
+            const { SecureAgent } = require("./dist/provider/shared/https/agent.js");
+            require("https").get("${secure}", { agent: new SecureAgent({}) }, (answer) => answer.resume());`;
+        const env = { ...proxy.environment, DEBUG: "*", SSL_CERT_FILE: save("debug.pem", tls.caPem) };
+        const { stderr } = await promisify(execFile)(process.execPath, ["-e", script], { env });
+        assert.match(stderr, /https-proxy-agent/);
+        assert.doesNotMatch(stderr, new RegExp(`${PROXY_PASSWORD}|Basic`));
     });
 
     it("knows that nothing was sent if no tunnel opens, and says why", async () => {
