@@ -100,7 +100,7 @@ writeFileSync(servingBundle, requireLibraries(readFileSync(servingBundle, "utf8"
 // most 1 MiB. The signing program is copied to an offline machine.
 await bundleProgram("cli/vault/snapshot/standalone.ts", "dist/sdk/cli/snapshot/program.js");
 await bundleProgram("cli/pki/sign/standalone.ts", "dist/sdk/cli/sign/program.js");
-await bundleVendor();
+await bundleVendor(listSources(".ts"));
 for (const lambdaName of ["rotation", "signer", "trust"]) await bundleFunction(lambdaName);
 // AWS tools run `portcullis credentials` before each request, so the CLI must start fast. One small bundle prints a
 // cached session, and a second one is loaded only to sign in. `import()` is compiled to `require`, because starting

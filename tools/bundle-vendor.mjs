@@ -1,7 +1,7 @@
 // Bundles third-party libraries into dist/vendor/, so that users need not install them, and redirects imports there.
 import { build, transform } from "esbuild";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { builtinModules } from "node:module";
+import { builtinModules, createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { dropZodLocales, toRelativePath } from "./bundle-common.mjs";
 import { formatLicenses } from "./bundle-licenses.mjs";
@@ -10,9 +10,9 @@ const { dependencies, peerDependencies } = JSON.parse(readFileSync("package.json
 /** The packages that are installed beside this one. No bundle contains them. */
 export const DEPENDENCIES = Object.keys(dependencies);
 /** Packages that only the Lambda functions load. Lambda's runtime provides them. */
-const PROVIDED_BY_LAMBDA = ["@aws-sdk/client-kms", "@aws-sdk/client-ssm"];
-/** Libraries that are too large to ship in full. Each maps to the exports that Portcullis uses. */
-const PARTIAL_LIBRARIES = { "@aws-sdk/client-ec2": ["EC2Client", "paginateDescribeInstances"] };
+const PROVIDED_BY_LAMBDA = ["@aws-sdk/client-ssm"];
+/** Clients of AWS that are too large to ship in full. */
+const PARTIAL_CLIENTS = /^@aws-sdk\/client-(auto-scaling|ec2|elastic-load-balancing-v2|iam|kms|sts)$/;
 const runtimePackages = new Set([
     ...Object.keys({ ...dependencies, ...peerDependencies }),
     ...PROVIDED_BY_LAMBDA,
@@ -73,14 +73,23 @@ export function requireLibraries(text) {
     });
 }
 
-function buildEntrySource(library) {
-    const [name, usedExports] = [JSON.stringify(library), PARTIAL_LIBRARIES[library]?.join()];
-    if (usedExports === undefined) return `module.exports = require(${name});`;
-    return `import { ${usedExports} } from ${name}; export default { ${usedExports} };`;
+/** Of a partial client, exports its class, the paginators that the sources name, and the actions that they quote. */
+function buildEntrySource(library, words) {
+    const name = JSON.stringify(library);
+    if (!PARTIAL_CLIENTS.test(library)) return `module.exports = require(${name});`;
+    const used = Object.keys(createRequire(import.meta.url)(library)).filter((each) =>
+        each.endsWith("Command")
+            ? words.has(`"${each.slice(0, -"Command".length)}"`)
+            : /^[A-Z].*Client$/.test(each) || (each.startsWith("paginate") && words.has(each)),
+    );
+    return `import { ${used} } from ${name}; export default { ${used} };`;
 }
 
 /** Bundles every library that the builds imported. Code that several libraries share goes into shared chunks. */
-export async function bundleVendor() {
+export async function bundleVendor(sourceFiles) {
+    const words = new Set(
+        sourceFiles.flatMap((file) => readFileSync(file, "utf8").match(/"\w+"|paginate\w+/g) ?? []),
+    );
     const namespace = "library";
     const { outputFiles, metafile } = await build({
         entryPoints: [...importedLibraries].sort().map((library) => ({
@@ -110,7 +119,7 @@ export async function bundleVendor() {
                         namespace,
                     }));
                     onLoad({ filter: /.*/, namespace }, ({ path }) => ({
-                        contents: buildEntrySource(path),
+                        contents: buildEntrySource(path, words),
                         resolveDir: ".",
                     }));
                 },

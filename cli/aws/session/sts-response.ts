@@ -25,7 +25,11 @@ const MAX_LOCAL_SKEW_MS = 5 * 60_000;
 const MAX_PROVIDER_SKEW_MS = 60_000;
 
 export function isRetryable({ status, body }: StsResponse): boolean {
-    return status >= 500 || /Throttling|IDPCommunicationError/.test(readXmlElement(body, "Code") ?? "");
+    return (
+        status >= 500 ||
+        status === 429 ||
+        /Throttling|IDPCommunicationError/.test(readXmlElement(body, "Code") ?? "")
+    );
 }
 
 /** Converts an STS error response into an error with a remedy. */

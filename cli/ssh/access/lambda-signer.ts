@@ -34,8 +34,6 @@ export function isSignerArn(id: string): boolean {
 
 /** Returns a source that creates a new key and certificates on every read. It has no rotation schedule. */
 export async function openLambdaSigner(arn: string): Promise<KeySource> {
-    // Silence the SDK's warning that future versions need a newer Node.js. Users cannot act on it.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     const sdk = await import("@aws-sdk/client-lambda");
     const region = SIGNER_ARN_PATTERN.exec(arn)?.[1];
     const client = new sdk.LambdaClient(buildAwsClientOptions(region));

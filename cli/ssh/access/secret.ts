@@ -40,8 +40,6 @@ const REMEDIES: Readonly<Record<string, string>> = {
  * @param secretId the secret's name or ARN; an ARN also names its region
  */
 export async function openSecret(secretId: string, region = parseRegion(secretId)): Promise<KeySource> {
-    // Silence the SDK's warning that future versions need a newer Node.js. Users cannot act on it.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     const sdk = await import("@aws-sdk/client-secrets-manager");
     const client = new sdk.SecretsManagerClient(buildAwsClientOptions(region));
     const request = { SecretId: secretId };

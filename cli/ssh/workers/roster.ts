@@ -1,7 +1,6 @@
 /** Lists the workers (the machines that get the SSH key) from their DynamoDB table, and checks the list against EC2. */
-import type { Readable } from "node:stream";
-import { buffer } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
+import { collectXml } from "../../../provider/aws/api/xml-answer";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { describeAwsError, explainAwsFailure } from "../../../provider/shared/https/aws-client";
 import { buildAwsClientOptions } from "../../../workloads/ssh/lambda/client-options";
@@ -94,13 +93,11 @@ export async function listLiveWorkers(
 
 /** Retries only once, because `portcullis ssh` can do without EC2. */
 function connectToEc2(region: string | undefined): InstanceLister {
-    // The SDK would read an empty answer, or a proxy's page, as a list without instances.
-    const streamCollector = async (stream: Readable): Promise<Buffer> => {
-        const body = await buffer(stream);
-        if (/<\/(DescribeInstances)?Response>/.test(body.toString())) return body;
-        throw Object.assign(new Error("The answer is not EC2's."), { name: "UnexpectedAnswer" });
-    };
-    return createInstanceLister({ ...buildAwsClientOptions(region), maxAttempts: 2, streamCollector });
+    return createInstanceLister({
+        ...buildAwsClientOptions(region),
+        maxAttempts: 2,
+        streamCollector: collectXml,
+    });
 }
 
 function reportFailure(error: unknown): undefined {

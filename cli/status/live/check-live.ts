@@ -1,9 +1,15 @@
 /** Asks the services behind a stack how they are doing, for `portcullis status --live`. It changes nothing. */
 import { setMaxListeners } from "node:events";
+import { createAwsApi } from "../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../provider/engine/exported-state";
 import { raceWithAbort } from "../../../provider/shared/abortable";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { describeAwsError, explainAwsFailure } from "../../../provider/shared/https/aws-client";
+import {
+    describeAwsError,
+    explainAwsFailure,
+    THROTTLING_REMEDY,
+} from "../../../provider/shared/https/aws-client";
+import { memoize } from "../../../provider/shared/memo";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
 import { listFederationProbes } from "./aws/federation";
 import { listSecurityGroupProbes } from "./aws/security-groups";
@@ -53,22 +59,14 @@ export async function checkLive(
         allowPlainHttp = false,
     }: LiveOptions = {},
 ): Promise<readonly LiveFinding[]> {
-    // Silence the AWS SDK's warning that future versions need a newer Node.js. Users cannot act on it.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     // A replaced resource may already be gone, and its successor describes what should be there.
     const declared = restoreDeclared(resources.filter(({ isPendingDelete }) => !isPendingDelete));
     const current = declared.resources;
     const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
-    const findings = await Promise.all(
-        probes.map(async (probe): Promise<LiveFinding> => {
-            const { component, topic } = probe;
-            return {
-                component,
-                topic,
-                ...(await runProbe(probe, { now, timeoutMs, outscale, allowPlainHttp })),
-            };
-        }),
-    );
+    const { signal, onAnswer, stop } = startDeadline(timeoutMs);
+    const getAwsApi = memoize((region) => createAwsApi(region, { signal, onAnswer }));
+    const context = { now, timeoutMs, outscale, allowPlainHttp, getAwsApi };
+    const findings = await Promise.all(probes.map((probe) => runProbe(probe, context, signal))).finally(stop);
     const byTopic = groupBy([...findings, ...declared.findings], ({ component, topic }) =>
         JSON.stringify([component, topic]),
     );
@@ -81,28 +79,55 @@ export async function checkLive(
         );
 }
 
-async function runProbe({ subject, run }: Probe, options: Omit<ProbeContext, "signal">): Promise<Verdict> {
+/** The time starts again with each call that AWS serves, because a large stack takes minutes at IAM's rate limit. */
+function startDeadline(timeoutMs: number) {
     const controller = new AbortController();
+    // Each probe and each request listens to the signal.
+    setMaxListeners(0, controller.signal);
+    let isThrottling = false;
     const timer = setTimeout(() => {
-        const problem = `There was no answer within ${options.timeoutMs / 1_000} s.`;
-        const remedy = "Check that this machine can reach the service, and run again.";
+        const problem = isThrottling
+            ? `AWS has throttled every call for ${timeoutMs / 1_000} s.`
+            : `There was no answer within ${timeoutMs / 1_000} s.`;
+        const remedy = isThrottling
+            ? THROTTLING_REMEDY
+            : "Check that this machine can reach the service, and run again.";
         controller.abort(new PortcullisError({ code: "Unreachable", problem, remedy }));
-    }, options.timeoutMs);
-    const { signal } = controller;
-    // Each request of the probe listens to the signal.
-    setMaxListeners(0, signal);
+    }, timeoutMs);
+    const onAnswer = (isThrottled: boolean): void => {
+        isThrottling = isThrottled;
+        if (!isThrottled) timer.refresh();
+    };
+    return {
+        signal: controller.signal,
+        onAnswer,
+        stop: () => {
+            clearTimeout(timer);
+        },
+    };
+}
+
+async function runProbe(
+    { component, topic, subject, run }: Probe,
+    context: ProbeContext,
+    signal: AbortSignal,
+): Promise<LiveFinding> {
     let verdict: Verdict;
     try {
-        verdict = await raceWithAbort(signal, run({ ...options, signal }));
+        verdict = await raceWithAbort(signal, run(context));
     } catch (error) {
         const { problem, remedy } = explainError(error);
         verdict = { state: "unknown", text: `Cannot check ${subject}. ${problem}`, remedy };
-    } finally {
-        clearTimeout(timer);
     }
     // Both texts may quote a service.
     const { text, remedy } = verdict;
-    return { ...verdict, text: sanitizeLine(text), ...(remedy && { remedy: sanitizeLine(remedy) }) };
+    return {
+        component,
+        topic,
+        ...verdict,
+        text: sanitizeLine(text),
+        ...(remedy && { remedy: sanitizeLine(remedy) }),
+    };
 }
 
 function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy"> {

@@ -1,5 +1,6 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
 import type { AccountFlags } from "../../outscale/access/account-settings";
+import type { AwsApi } from "../../../provider/aws/api/calls";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import type { Finding } from "../report";
@@ -27,15 +28,15 @@ export interface LiveOptions {
     readonly allowPlainHttp?: boolean;
     /** Default: the current time. */
     readonly now?: Date;
-    /** The time limit of each probe. Default: 20 seconds. */
+    /** How long the probes wait for an answer. Each one from AWS starts that time again. Default: 20 seconds. */
     readonly timeoutMs?: number;
     /** Selects the OUTSCALE account. Default: the environment, then the profile files. */
     readonly outscale?: AccountFlags;
 }
 
 export interface ProbeContext extends Required<LiveOptions> {
-    /** Aborted when the time limit is reached. */
-    readonly signal: AbortSignal;
+    /** All probes share a region's clients, which slow down together if AWS throttles. */
+    readonly getAwsApi: (region: string) => AwsApi;
 }
 
 /** Asks a service about one topic. If `run` throws or takes too long, the finding is unknown. */

@@ -17,9 +17,6 @@ export async function runSnapshotAction(
     work: (report: Reporter) => Promise<ActionResult>,
 ): Promise<void> {
     const report = createReporter(process.stderr);
-    // Silence the AWS SDK's warning that future releases need a newer Node. Users cannot act on it: this package
-    // chooses the SDK version.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     const print = ({ json, text }: ActionResult): void => {
         const printsText = process.stdout.isTTY && flags.json !== true;
         process.stdout.write(printsText ? escapeMultiline(text) : `${JSON.stringify(json)}\n`);

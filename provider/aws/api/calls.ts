@@ -1,153 +1,186 @@
-/**
- * Makes signed calls to AWS. A bundled SDK client supplies credentials and signatures, so that the package does not have
- * to ship a client for each service.
- */
-import type { SecretsManagerClientConfig } from "@aws-sdk/client-secrets-manager";
+/** Calls AWS with the SDK's clients, each loaded at its first call, and turns their errors into ones with a remedy. */
+import type { GetCallerIdentityCommand, STSClient, STSClientConfig } from "@aws-sdk/client-sts";
+import pLimit from "p-limit";
 import { z } from "zod";
-import { getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
 import { PortcullisError } from "../../shared/errors";
-import { awsClientSettings } from "../../shared/https/aws-client";
-import { sendHttpRequest, type HttpResponse } from "../../shared/https/send-request";
-import { tryParseJson } from "../../shared/json";
-import { readXmlElement } from "./xml-element";
-import { chooseEndpoint, type JsonService, type QueryService, type Service } from "./endpoints";
+import {
+    awsClientSettings,
+    describeAwsError,
+    explainAwsFailure,
+    isThrottled,
+} from "../../shared/https/aws-client";
+import { collectXml } from "./xml-answer";
 
-/** Each call returns undefined if the object does not exist, and throws on any other error. */
-export interface AwsApi {
-    readonly region: string | undefined;
-    /** Calls an API that takes a form, and returns the XML. */
-    query(service: QueryService, action: string, parameters: Parameters): Promise<string | undefined>;
-    callJson(service: JsonService, action: string, body: object): Promise<unknown>;
-    getFunctionPolicy(functionName: string): Promise<unknown>;
-}
-
-type Parameters = Readonly<Record<string, string>>;
-
-/** What takes precedence over the environment. */
-export interface Caller {
-    readonly credentials?: SecretsManagerClientConfig["credentials"];
-    readonly profile?: string;
-    /** URLs by service. */
-    readonly endpoints?: Readonly<Partial<Record<Service, string>>>;
-}
-
-interface Call {
-    readonly service: Service;
-    readonly action: string;
-    readonly headers: Parameters;
-    /** Without a body, the call is a GET of `path`. */
-    readonly body?: string;
-    readonly path?: string;
-}
-
-const QUERY_VERSIONS = {
-    sts: "2011-06-15",
-    iam: "2010-05-08",
-    ec2: "2016-11-15",
-    autoscaling: "2011-01-01",
-    elasticloadbalancing: "2015-12-01",
+/** By the prefix of their IAM actions. The build ships only the commands whose names the sources have in quotes. */
+const SERVICES = {
+    sts: { client: "STSClient", isXml: true, load: () => import("@aws-sdk/client-sts") },
+    iam: { client: "IAMClient", isXml: true, load: () => import("@aws-sdk/client-iam") },
+    ec2: { client: "EC2Client", isXml: true, load: () => import("@aws-sdk/client-ec2") },
+    autoscaling: {
+        client: "AutoScalingClient",
+        isXml: true,
+        load: () => import("@aws-sdk/client-auto-scaling"),
+    },
+    elasticloadbalancing: {
+        client: "ElasticLoadBalancingV2Client",
+        isXml: true,
+        load: () => import("@aws-sdk/client-elastic-load-balancing-v2"),
+    },
+    kms: { client: "KMSClient", isXml: false, load: () => import("@aws-sdk/client-kms") },
+    lambda: { client: "LambdaClient", isXml: false, load: () => import("@aws-sdk/client-lambda") },
+    secretsmanager: {
+        client: "SecretsManagerClient",
+        isXml: false,
+        load: () => import("@aws-sdk/client-secrets-manager"),
+    },
 };
-const JSON_TARGETS = { kms: "TrentService", secretsmanager: "secretsmanager" };
-const NOT_FOUND_CODE = /^NoSuchEntity$|NotFound(Exception)?$/;
-/** A SAML metadata document can have 10 million characters. */
-const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
-const MAX_ATTEMPTS = 4;
-/** For the calls with which the SDK gets credentials. */
-export const CREDENTIAL_TIMEOUTS = { connectionTimeout: 5_000, requestTimeout: 20_000 };
 
-const jsonErrorSchema = z.object({ __type: z.string() });
+type Service = keyof typeof SERVICES;
+type Sdk<S extends Service> = Awaited<ReturnType<(typeof SERVICES)[S]["load"]>>;
+type Action<S extends Service> = keyof Sdk<S> extends infer Name
+    ? Name extends `${infer A}Command`
+        ? A
+        : never
+    : never;
+/** The input and output of an action, from its command's class. */
+type Shapes<S extends Service, A extends string> = Sdk<S>[`${A}Command` & keyof Sdk<S>] extends new (
+    input: never,
+) => {
+    input: infer Input;
+    resolveMiddleware(...args: never[]): (args: never) => Promise<{ output: infer Output }>;
+}
+    ? { input: Input; output: Output }
+    : never;
+
+export interface AwsApi {
+    readonly region: string;
+    /** Returns undefined if the object does not exist. @throws PortcullisError on any other failure */
+    call<S extends Service, A extends Action<S> & string>(
+        service: S,
+        action: A,
+        input: Shapes<S, A>["input"],
+    ): Promise<Shapes<S, A>["output"] | undefined>;
+}
+
+export interface AwsOptions extends Pick<STSClientConfig, "credentials" | "profile" | "maxAttempts"> {
+    /** URLs by service. They take precedence over the environment. */
+    readonly endpoints?: Readonly<Partial<Record<Service, string | undefined>>>;
+    readonly signal?: AbortSignal;
+    /** Called whenever AWS has served, refused or throttled an attempt of a call. */
+    readonly onAnswer?: (isThrottled: boolean) => void;
+}
+
+export const AWS_TIMEOUTS = { connectionTimeout: 5_000, requestTimeout: 20_000, socketTimeout: 20_000 };
+/** For each service. The SDK slows down only the calls that start after the first one was throttled. */
+const MAX_CONCURRENT_CALLS = 8;
+/** Not a bare "NotFound", which the SDK makes up for any server's 404. */
+const NOT_FOUND_CODE = /^NoSuchEntity|.NotFound$|NotFoundException$/;
+
+/** An error for which a server has answered. The SDK gives a `$fault` to those that it could read. */
+const answeredSchema = z.object({
+    name: z.string(),
+    Code: z.string().optional(),
+    $fault: z.string().optional(),
+    $metadata: z.object({ httpStatusCode: z.number() }),
+});
 
 /** AWS answered a call with an error. Leaves out AWS's message, which quotes the session token if the signature is wrong. */
 export class AwsRefusal extends PortcullisError {
     /** AWS's error code, such as "AccessDenied". */
     public readonly awsCode: string;
 
-    constructor({ service, action }: Pick<Call, "service" | "action">, awsCode: string) {
+    constructor(call: string, awsCode: string, status: number) {
+        const otherRemedy =
+            status >= 500
+                ? "Run again in a minute."
+                : "Check that this machine's AWS credentials are still valid, and run again.";
         super({
             code: "ServiceError",
-            problem: `AWS refused ${service}:${action} (${awsCode.slice(0, 80)}).`,
-            remedy: /AccessDenied|Unauthorized/.test(awsCode)
-                ? `Grant this role ${service}:${action}.`
-                : "Check that this machine's AWS credentials are still valid, and run again.",
+            problem: `AWS refused ${call} (${awsCode.slice(0, 80)}).`,
+            remedy: /AccessDenied|Unauthorized/.test(awsCode) ? `Grant this role ${call}.` : otherRemedy,
         });
         this.awsCode = awsCode;
     }
 }
 
-export async function createAwsApi(
-    partition: string,
-    region: string | undefined,
-    limits: { readonly signal?: AbortSignal; readonly timeoutMs: number },
-    caller: Caller = {},
-): Promise<AwsApi> {
-    const { SecretsManagerClient } = await import("@aws-sdk/client-secrets-manager");
-    const profile = readProfiles().get(caller.profile ?? getSelectedProfile()) ?? {};
-    const options = {
-        ...awsClientSettings(CREDENTIAL_TIMEOUTS),
-        ...(caller.credentials && { credentials: caller.credentials }),
-        region: chooseEndpoint("sts", partition, region, profile).region,
-    };
-    const signer = await new SecretsManagerClient(options).config.signer();
-    const { httpAgent, httpsAgent } = options.requestHandler;
-
-    const send = async ({ service, headers, body, path = "/" }: Call): Promise<HttpResponse> => {
-        const endpoint = chooseEndpoint(service, partition, region, profile);
-        const url = new URL(path, caller.endpoints?.[service] ?? endpoint.url);
-        const { protocol, hostname, host } = url;
-        const method = body === undefined ? "GET" : "POST";
-        const signed = await signer.sign(
-            { method, protocol, hostname, path, body, headers: { ...headers, host } },
-            { signingService: service, signingRegion: endpoint.region },
-        );
-        const agent = protocol === "http:" ? httpAgent : httpsAgent;
-        return sendHttpRequest({
-            url,
-            method,
-            headers: signed.headers,
-            body: body ?? "",
-            agent,
-            maxResponseBytes: MAX_RESPONSE_BYTES,
-            ...limits,
+export function createAwsApi(
+    region: string,
+    { endpoints, signal, onAnswer, ...config }: AwsOptions = {},
+): AwsApi {
+    const connect = async (service: Service) => {
+        const { client: clientName, isXml, load } = SERVICES[service];
+        const [sdk, endpoint] = [await load(), endpoints?.[service]];
+        // The casts are safe: all clients take these options, and the type of `call` pairs each command with its input.
+        const Client = Reflect.get(sdk, clientName) as typeof STSClient;
+        const getCommand = (action: string) =>
+            Reflect.get(sdk, `${action}Command`) as new (input: unknown) => GetCallerIdentityCommand;
+        const client = new Client({
+            ...awsClientSettings(AWS_TIMEOUTS),
+            region,
+            retryMode: "adaptive",
+            maxAttempts: 8,
+            ...(isXml && { streamCollector: collectXml }),
+            ...(endpoint !== undefined && { endpoint }),
+            ...config,
         });
+        // At this step and priority, a middleware runs within the SDK's loop of retries.
+        client.middlewareStack.add(
+            (next) => async (args) => {
+                const result = await next(args).catch((error: unknown) => {
+                    if (answeredSchema.safeParse(error).data?.$fault === "client" || isThrottled(error))
+                        onAnswer?.(isThrottled(error));
+                    throw error;
+                });
+                onAnswer?.(false);
+                return result;
+            },
+            { step: "finalizeRequest", priority: "low" },
+        );
+        const limit = pLimit(MAX_CONCURRENT_CALLS);
+        return (action: string, input: unknown): Promise<object> =>
+            limit(() => client.send(new (getCommand(action))(input), { abortSignal: signal }));
     };
-    const call = async (request: Call, attempt = 1): Promise<string | undefined> => {
-        const response = await send(request);
-        if (response.status === 200) return response.body;
-        const code = readErrorCode(response);
-        if (NOT_FOUND_CODE.test(code)) return undefined;
-        const isBusy = response.status >= 500 || /Throttling|RequestLimit|TooManyRequests/.test(code);
-        if (!isBusy || attempt === MAX_ATTEMPTS) throw new AwsRefusal(request, code);
-        await new Promise((resolve) => setTimeout(resolve, Math.random() * 500 * 2 ** attempt));
-        return call(request, attempt + 1);
-    };
-    const query = (service: QueryService, action: string, parameters: Parameters) => {
-        const form = new URLSearchParams({ Action: action, Version: QUERY_VERSIONS[service], ...parameters });
-        const headers = { "content-type": "application/x-www-form-urlencoded; charset=utf-8" };
-        return call({ service, action, headers, body: form.toString() });
-    };
-    const callForJson = async (request: Call): Promise<unknown> => {
-        const text = await call(request);
-        return text === undefined ? undefined : JSON.parse(text);
-    };
-
+    const senders: Partial<Record<Service, ReturnType<typeof connect>>> = {};
     return {
         region,
-        query,
-        callJson(service, action, body) {
-            const target = `${JSON_TARGETS[service]}.${action}`;
-            const headers = { "content-type": "application/x-amz-json-1.1", "x-amz-target": target };
-            return callForJson({ service, action, headers, body: JSON.stringify(body) });
-        },
-        getFunctionPolicy(functionName) {
-            const path = `/2015-03-31/functions/${encodeURIComponent(functionName)}/policy`;
-            return callForJson({ service: "lambda", action: "GetPolicy", headers: {}, path });
+        async call(service: Service, action: string, input: unknown) {
+            try {
+                const send = await (senders[service] ??= connect(service));
+                const output = await send(action, input);
+                // The SDK reads any server's `{}` as "nothing there", and adds only `$metadata`.
+                if (SERVICES[service].isXml || Object.keys(output).length > 1) return output;
+            } catch (error) {
+                const failure = explainCallError(`${service}:${action}`, error);
+                if (failure instanceof AwsRefusal && NOT_FOUND_CODE.test(failure.awsCode)) return undefined;
+                throw failure;
+            }
+            throw foreignAnswerError(`${service}:${action}`);
         },
     };
 }
 
-function readErrorCode({ status, headers, body }: HttpResponse): string {
-    const jsonType =
-        headers["x-amzn-errortype"] ?? jsonErrorSchema.safeParse(tryParseJson(body)).data?.__type;
-    // A JSON API may send `<namespace>#<code>:<address>`.
-    return readXmlElement(body, "Code") ?? jsonType?.replace(/^.*#|:.*$/g, "") ?? `HTTP ${status}`;
+function explainCallError(call: string, error: unknown): PortcullisError {
+    if (error instanceof PortcullisError) return error;
+    const explanation = explainAwsFailure(error);
+    const answer = answeredSchema.safeParse(error).data;
+    if (explanation === undefined && answer !== undefined) {
+        const status = answer.$metadata.httpStatusCode;
+        if (status < 300) return foreignAnswerError(call);
+        const code = answer.$fault === undefined ? `HTTP ${status}` : (answer.Code ?? answer.name);
+        return new AwsRefusal(call, code, status);
+    }
+    const { why, remedy } = explanation ?? {
+        why: describeAwsError(error),
+        remedy: "Check this machine's AWS credentials, and that it can reach AWS.",
+    };
+    return new PortcullisError({ code: "Unreachable", problem: `Cannot call ${call} (${why}).`, remedy });
+}
+
+export function foreignAnswerError(call: string): PortcullisError {
+    const remedy = "Check AWS_ENDPOINT_URL, and that no proxy answers in place of AWS.";
+    return new PortcullisError({
+        code: "ServiceError",
+        problem: `The answer to ${call} is not AWS's.`,
+        remedy,
+    });
 }

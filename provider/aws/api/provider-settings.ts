@@ -1,11 +1,12 @@
 /** Connects to AWS with the settings of a Pulumi AWS provider, for a call that the provider has no function for. */
 import { z } from "zod";
-import { expandHome, getSelectedProfile } from "../../shared/aws-profiles";
+import { expandHome, getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
 import { invalidInput } from "../../shared/errors";
 import { awsClientSettings } from "../../shared/https/aws-client";
 import { tryParseJson } from "../../shared/json";
-import { createAwsApi, CREDENTIAL_TIMEOUTS, type AwsApi, type Caller } from "./calls";
-import { readXmlElement } from "./xml-element";
+import { AWS_TIMEOUTS, createAwsApi, foreignAnswerError, type AwsApi, type AwsOptions } from "./calls";
+
+type Credentials = NonNullable<AwsOptions["credentials"]>;
 
 const textField = z.string().default("");
 /** Pulumi passes a provider's structured settings as JSON text. */
@@ -37,7 +38,7 @@ const settingsSchema = z.object({
 /** @param readSetting returns one of the provider's settings, by its name in Pulumi */
 export async function connectAsProvider(
     readSetting: (name: string) => unknown,
-    { partition, region }: { readonly partition: string; readonly region: string },
+    region: string,
 ): Promise<AwsApi> {
     const names = settingsSchema.keyof().options;
     const settings = settingsSchema.parse(Object.fromEntries(names.map((name) => [name, readSetting(name)])));
@@ -45,20 +46,29 @@ export async function connectAsProvider(
         const problem = "Only the AWS provider itself can sign in with `assumeRoleWithWebIdentity`.";
         throw invalidInput(undefined, problem, "Set AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE instead.");
     }
-    const endpoints = Object.fromEntries(
-        settings.endpoints.flatMap((block) => Object.entries(block)).filter(([, url]) => url !== ""),
-    );
-    const profile = settings.profile || getSelectedProfile();
-    const connect = (credentials: Caller["credentials"]) =>
-        createAwsApi(partition, region, { timeoutMs: 20_000 }, { credentials, endpoints, profile });
-    let aws = await connect(await findCredentials(settings));
+    const { profile } = settings;
+    // The SDK reads `endpoint_url` only from the profile in AWS_PROFILE. The variables take precedence over it.
+    const hasVariable = Object.keys(process.env).some((name) => /^AWS_\w*ENDPOINT_URL/.test(name));
+    const profileUrl = hasVariable ? undefined : readProfiles().get(profile)?.endpoint_url;
+    const ownUrls = settings.endpoints
+        .flatMap((block) => Object.entries(block))
+        .filter(([, url]) => url !== "");
+    const endpoints = { autoscaling: profileUrl, sts: profileUrl, ...Object.fromEntries(ownUrls) };
+    const connect = (credentials: Credentials | undefined) =>
+        createAwsApi(region, {
+            endpoints,
+            maxAttempts: 3,
+            ...(credentials && { credentials }),
+            ...(profile && { profile }),
+        });
+    let aws = connect(await findCredentials(settings));
     for (const role of settings.assumeRoles.filter(({ roleArn }) => roleArn !== ""))
-        aws = await connect(await assumeRole(aws, role));
+        aws = connect(await assumeRole(aws, role));
     return aws;
 }
 
 /** Returns undefined if the environment decides, for the provider as for the SDK. */
-async function findCredentials(settings: z.output<typeof settingsSchema>): Promise<Caller["credentials"]> {
+async function findCredentials(settings: z.output<typeof settingsSchema>): Promise<Credentials | undefined> {
     const { accessKey, secretKey, token, profile } = settings;
     if (accessKey !== "")
         return { accessKeyId: accessKey, secretAccessKey: secretKey, ...(token && { sessionToken: token }) };
@@ -70,29 +80,21 @@ async function findCredentials(settings: z.output<typeof settingsSchema>): Promi
         profile: profile || getSelectedProfile(),
         ...(config !== undefined && { configFilepath: expandHome(config) }),
         ...(credentials !== undefined && { filepath: expandHome(credentials) }),
-        clientConfig: awsClientSettings(CREDENTIAL_TIMEOUTS).clientConfig,
+        clientConfig: awsClientSettings(AWS_TIMEOUTS).clientConfig,
     });
 }
 
-async function assumeRole(aws: AwsApi, role: z.output<typeof roleSchema>): Promise<Caller["credentials"]> {
-    const tags = Object.entries(role.tags).flatMap(([key, value], index): [string, string][] => [
-        [`Tags.member.${index + 1}.Key`, key],
-        [`Tags.member.${index + 1}.Value`, value],
-    ]);
-    const xml = await aws.query("sts", "AssumeRole", {
+async function assumeRole(aws: AwsApi, role: z.output<typeof roleSchema>): Promise<Credentials> {
+    const tags = Object.entries(role.tags).map(([Key, Value]) => ({ Key, Value }));
+    const answer = await aws.call("sts", "AssumeRole", {
         RoleArn: role.roleArn,
         RoleSessionName: role.sessionName || "portcullis",
-        ...(role.externalId && { ExternalId: role.externalId }),
-        ...(role.sourceIdentity && { SourceIdentity: role.sourceIdentity }),
-        ...Object.fromEntries(tags),
-        ...Object.fromEntries(
-            role.transitiveTagKeys.map((key, index) => [`TransitiveTagKeys.member.${index + 1}`, key]),
-        ),
+        ExternalId: role.externalId || undefined,
+        SourceIdentity: role.sourceIdentity || undefined,
+        ...(tags.length > 0 && { Tags: tags }),
+        ...(role.transitiveTagKeys.length > 0 && { TransitiveTagKeys: role.transitiveTagKeys }),
     });
-    const read = (name: string): string => readXmlElement(xml ?? "", name) ?? "";
-    return {
-        accessKeyId: read("AccessKeyId"),
-        secretAccessKey: read("SecretAccessKey"),
-        sessionToken: read("SessionToken"),
-    };
+    const { AccessKeyId, SecretAccessKey, SessionToken } = answer?.Credentials ?? {};
+    if (!AccessKeyId || !SecretAccessKey || !SessionToken) throw foreignAnswerError("sts:AssumeRole");
+    return { accessKeyId: AccessKeyId, secretAccessKey: SecretAccessKey, sessionToken: SessionToken };
 }

@@ -37,9 +37,14 @@ export interface AwsClientSettings extends AwsConnection {
 
 /** The SDK's own defaults. */
 const CONNECTION_POOL = { keepAlive: true, maxSockets: 50 };
+const THROTTLING_CODE = /Throttl|TooManyRequests|RequestLimitExceeded|ThroughputExceeded|SlowDown/;
+export const THROTTLING_REMEDY =
+    "Run again in a minute. Other clients of the account count towards the same limit.";
 
 /** Returns options to spread into an SDK client's constructor. */
 export function awsClientSettings(timeouts: AwsTimeouts): AwsClientSettings {
+    // Silence the SDK's warning that future versions need a newer Node.js. Users cannot act on it.
+    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     bypassProxyForMetadata();
     const profileChain = resolveProfileChain(readProfiles(), getSelectedProfile());
     const bundle = readProfileBundle(profileChain[0]?.ca_bundle);
@@ -72,8 +77,16 @@ function readProfileBundle(path: string | undefined): CaBundle | undefined {
     return path === undefined ? undefined : readCaBundle(expandHome(path));
 }
 
-/** Explains an SDK error about the proxy, a CA bundle or the credential process. Returns undefined for others. */
+/** Checks whether AWS refused a call, or the SDK's own call for credentials, because of the rate of calls. */
+export function isThrottled(error: unknown): boolean {
+    // The cast is safe, because every part is optional.
+    const { $metadata } = (error ?? {}) as { $metadata?: { httpStatusCode?: number } };
+    return $metadata?.httpStatusCode === 429 || THROTTLING_CODE.test(describeAwsError(error));
+}
+
+/** Explains an SDK error about throttling, the proxy, a CA bundle or the credential process. Undefined for others. */
 export function explainAwsFailure(error: unknown): Explanation | undefined {
+    if (isThrottled(error)) return { why: "the service is throttling calls", remedy: THROTTLING_REMEDY };
     if (error instanceof PortcullisError && error.code === "InvalidConfiguration")
         return { why: error.problem.replace(/^The /, "the ").replace(/\.$/, ""), remedy: error.remedy };
     if (error instanceof TransportFailure)

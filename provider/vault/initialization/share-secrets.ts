@@ -155,12 +155,12 @@ async function callAws<T>(
     try {
         return await send();
     } catch (error) {
-        const networkFailure = explainAwsFailure(error);
-        if (networkFailure !== undefined) {
+        const explanation = explainAwsFailure(error);
+        if (explanation !== undefined) {
             throw new PortcullisError({
                 code: "ServiceError",
-                problem: `Could not reach AWS Secrets Manager to call ${operation} for "${name}": ${networkFailure.why}.`,
-                remedy: networkFailure.remedy,
+                problem: `Could not call ${operation} in AWS Secrets Manager for "${name}": ${explanation.why}.`,
+                remedy: explanation.remedy,
                 cause: error,
             });
         }

@@ -1,6 +1,6 @@
 /** Reads why Auto Scaling cannot launch a cluster's nodes, and says what to do about it. */
+import type { Activity } from "@aws-sdk/client-auto-scaling";
 import type { AwsApi } from "../../aws/api/calls";
-import { listChildren, listElements, readChildText } from "../../aws/api/xml";
 import { PortcullisError } from "../../shared/errors";
 import { describeAwsError } from "../../shared/https/aws-client";
 import { sanitizeLine } from "../../shared/text/one-line";
@@ -37,14 +37,14 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
  * rejects, because it only adds to another message.
  */
 export async function explainLaunchFailure(
-    connect: () => Promise<Pick<AwsApi, "query">>,
+    connect: () => Promise<AwsApi>,
     query: LaunchQuery,
 ): Promise<string | undefined> {
     try {
         const aws = await connect();
         const parameters = { AutoScalingGroupName: query.groupName };
-        const xml = await aws.query("autoscaling", "DescribeScalingActivities", parameters);
-        const reason = xml === undefined ? undefined : findReason(xml, query);
+        const answer = await aws.call("autoscaling", "DescribeScalingActivities", parameters);
+        const reason = findReason(answer?.Activities ?? [], query);
         if (reason === undefined) return undefined;
         const remedy = REMEDIES.find(([pattern]) => pattern.test(reason))?.[1] ?? "";
         return `Auto Scaling reports: "${reason}" ${remedy}`.trim();
@@ -55,15 +55,15 @@ export async function explainLaunchFailure(
 }
 
 /** Returns the message of the newest failed launch, unless a later attempt has started an instance. */
-function findReason(xml: string, { groupArn, since }: LaunchQuery): string | undefined {
-    const launches = listChildren(listElements(xml, "Activities")[0], "member")
-        .map((member) => ({
-            description: readChildText(member, "Description"),
-            arn: readChildText(member, "AutoScalingGroupARN"),
-            status: readChildText(member, "StatusCode"),
-            message: readChildText(member, "StatusMessage"),
-            start: Date.parse(readChildText(member, "StartTime")),
-            end: Date.parse(readChildText(member, "EndTime") || readChildText(member, "StartTime")),
+function findReason(activities: readonly Activity[], { groupArn, since }: LaunchQuery): string | undefined {
+    const launches = activities
+        .map((activity) => ({
+            description: activity.Description ?? "",
+            arn: activity.AutoScalingGroupARN ?? "",
+            status: activity.StatusCode,
+            message: activity.StatusMessage ?? "",
+            start: Number(activity.StartTime),
+            end: Number(activity.EndTime ?? activity.StartTime),
         }))
         .filter(({ description }) => !description.startsWith("Terminating"))
         .filter(({ arn }) => arn === "" || arn === (groupArn ?? arn))

@@ -1,9 +1,9 @@
 /** `portcullis status --live` is never OK about what it did not see: fails each call of each probe, in every way. */
 import assert from "node:assert/strict";
-import { setMaxListeners } from "node:events";
 import { readFileSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import type { LiveFinding, Probe } from "../../../cli/status/live/probe";
+import { createAwsApi } from "../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../provider/engine/exported-state";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { CREDENTIALS } from "../../../tools/services/aws/moto-calls";
@@ -158,14 +158,12 @@ describe("the live status, if one call fails", function () {
                 assertFinding(healthy, key, "ok");
                 assert.equal(healthy.get(key)?.unchecked, undefined, `${key} lacks a right.`);
                 await replay.waitUntilQuiet();
-                const { signal } = new AbortController();
-                setMaxListeners(0, signal);
                 const context = {
                     now: new Date(),
                     timeoutMs: TIMEOUT_MS,
                     outscale: {},
                     allowPlainHttp: false,
-                    signal,
+                    getAwsApi: createAwsApi,
                 };
                 const { calls } = await replay.record(() => probe.run(context));
                 assert.ok(calls.length > 0, `${key} makes no call.`);

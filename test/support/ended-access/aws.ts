@@ -8,7 +8,7 @@ import { simulate, type Simulator } from "../../oracles/aws/iam-simulate";
 import { IAM, readIam } from "../aws/existing-account/iam";
 import { callIam } from "../aws/lives/account";
 import { callSts, textIn, type StsAnswer } from "../aws/sts";
-import { readPolicyText, readText } from "../../../provider/aws/api/xml";
+import { readPolicyText, readText } from "../aws/xml";
 import type { Holder, Outage } from "./suite";
 
 process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";

@@ -7,7 +7,6 @@ import { describeSetChange, joinParts, REFRESH_REMEDY } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";
 import { connectToAws, skipIfDenied, type AwsApi } from "./api";
 import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_TYPE } from "./roles";
-import { listElements, listTexts, readText } from "../../../../provider/aws/api/xml";
 
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });
@@ -66,11 +65,11 @@ async function compareSamlProvider(
     { arn, samlMetadataDocument }: z.output<typeof samlSchema>,
     isShared: boolean,
 ): Promise<readonly string[]> {
-    const xml = await aws.query("iam", "GetSAMLProvider", { SAMLProviderArn: arn });
-    if (xml === undefined) return [`The identity provider ${arn} was deleted.`];
+    const live = await aws.call("iam", "GetSAMLProvider", { SAMLProviderArn: arn });
+    if (live === undefined) return [`The identity provider ${arn} was deleted.`];
     // Line endings do not survive XML.
     const compact = (text: string): string => text.replace(/\s+/g, "");
-    const isSame = compact(readText(xml, "SAMLMetadataDocument")) === compact(samlMetadataDocument);
+    const isSame = compact(live.SAMLMetadataDocument ?? "") === compact(samlMetadataDocument);
     return isSame || isShared ? [] : [`The metadata of ${arn} was changed.`];
 }
 
@@ -79,11 +78,8 @@ async function compareOidcProvider(
     { arn, clientIdLists }: z.output<typeof oidcSchema>,
     isUsed: (clientId: string) => boolean,
 ): Promise<readonly string[]> {
-    const xml = await aws.query("iam", "GetOpenIDConnectProvider", { OpenIDConnectProviderArn: arn });
-    if (xml === undefined) return [`The identity provider ${arn} was deleted.`];
-    const change = describeSetChange(
-        clientIdLists.filter(isUsed),
-        listTexts(listElements(xml, "ClientIDList")[0], "member").filter(isUsed),
-    );
+    const live = await aws.call("iam", "GetOpenIDConnectProvider", { OpenIDConnectProviderArn: arn });
+    if (live === undefined) return [`The identity provider ${arn} was deleted.`];
+    const change = describeSetChange(clientIdLists.filter(isUsed), (live.ClientIDList ?? []).filter(isUsed));
     return change === undefined ? [] : [`The list of client ids of ${arn} ${change}.`];
 }

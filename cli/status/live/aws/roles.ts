@@ -1,6 +1,5 @@
 /** Compares an IAM role and its policies with the stack's state, and names the policies that the stack lacks. */
 import { z } from "zod";
-import { listElements, readPolicyText, readText } from "../../../../provider/aws/api/xml";
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { parseAll, parseOutputs } from "../deployed";
 import type { Part } from "../probe";
@@ -20,26 +19,19 @@ type Role = z.output<typeof roleSchema>;
 const rolePolicySchema = z.object({ role: z.string(), name: z.string(), policy: z.string() });
 const attachmentSchema = z.object({ role: z.string(), policyArn: z.string() });
 
-const LISTS = [
-    { kind: "managed", action: "ListAttachedRolePolicies", element: "PolicyArn" },
-    { kind: "inline", action: "ListRolePolicies", element: "member" },
-] as const;
-
 export function parseRoles(children: readonly ExportedResource[]): readonly Role[] {
     return parseAll(children, "aws:iam/role:Role", roleSchema);
 }
 
 export async function compareRole(aws: AwsApi, role: Role): Promise<Part> {
     const { name, assumeRolePolicy, maxSessionDuration, permissionsBoundary } = role;
-    const xml = await aws.query("iam", "GetRole", { RoleName: name });
-    if (xml === undefined) return { differences: [`The role ${name} was deleted.`] };
-    const trust = readPolicyText(xml, "AssumeRolePolicyDocument");
+    const live = await aws.call("iam", "GetRole", { RoleName: name });
+    if (live === undefined) return { differences: [`The role ${name} was deleted.`] };
+    const trust = decodePolicy(live.Role?.AssumeRolePolicyDocument);
     const differences = [...comparePolicies(`The trust policy of ${name}`, assumeRolePolicy, trust)];
-    const [seconds, boundary] = [
-        readText(xml, "MaxSessionDuration"),
-        readText(xml, "PermissionsBoundaryArn"),
-    ];
-    if (maxSessionDuration && Number(seconds) !== maxSessionDuration)
+    const seconds = live.Role?.MaxSessionDuration ?? 0;
+    const boundary = live.Role?.PermissionsBoundary?.PermissionsBoundaryArn ?? "";
+    if (maxSessionDuration && seconds !== maxSessionDuration)
         differences.push(
             `A session of ${name} can last ${seconds} seconds instead of ${maxSessionDuration}.`,
         );
@@ -54,10 +46,15 @@ export async function compareRole(aws: AwsApi, role: Role): Promise<Part> {
 
 export async function compareRolePolicy(aws: AwsApi, resource: ExportedResource): Promise<Part> {
     const { role, name, policy } = parseOutputs(resource, rolePolicySchema);
-    const xml = await aws.query("iam", "GetRolePolicy", { RoleName: role, PolicyName: name });
+    const live = await aws.call("iam", "GetRolePolicy", { RoleName: role, PolicyName: name });
     const subject = `The policy ${name} of the role ${role}`;
-    if (xml === undefined) return { differences: [`${subject} was deleted.`] };
-    return { differences: comparePolicies(subject, policy, readPolicyText(xml, "PolicyDocument")) };
+    if (live === undefined) return { differences: [`${subject} was deleted.`] };
+    return { differences: comparePolicies(subject, policy, decodePolicy(live.PolicyDocument)) };
+}
+
+/** IAM returns a policy URL-encoded. */
+function decodePolicy(text = ""): string {
+    return text.trimStart().startsWith("{") ? text : decodeURIComponent(text);
 }
 
 /** Finds the component's `own` managed policies that a role has lost, and any policy that the `stack` lacks. */
@@ -68,14 +65,9 @@ export function compareGrants(
     stack: readonly ExportedResource[],
 ): Promise<Part>[] {
     const declared = listDeclared(name, stack);
-    const compare = async ({ kind, action, element }: (typeof LISTS)[number]): Promise<Part> => {
-        const live: string[] = [];
-        for (let Marker: string | undefined = ""; Marker !== undefined;) {
-            const xml = await aws.query("iam", action, { RoleName: name, ...(Marker && { Marker }) });
-            if (xml === undefined) return { differences: [`The role ${name} was deleted.`] };
-            live.push(...listElements(xml, element).map(({ textContent }) => textContent ?? ""));
-            Marker = readText(xml, "IsTruncated") === "true" ? readText(xml, "Marker") : undefined;
-        }
+    const compare = async (kind: "managed" | "inline"): Promise<Part> => {
+        const live = await listPolicies(aws, name, kind);
+        if (live === undefined) return { differences: [`The role ${name} was deleted.`] };
         const ofRole = own.filter(({ outputs: { role } }) => role === name || hasEncrypted(role));
         const differences = parseAll(kind === "managed" ? ofRole : [], ATTACHMENT_TYPE, attachmentSchema)
             .filter(({ policyArn }) => !live.includes(policyArn))
@@ -89,7 +81,27 @@ export function compareGrants(
             unchecked: [`Added policies of ${name}: the name of a declared one is a secret.`],
         };
     };
-    return LISTS.map((list) => skipIfDenied(`A role's ${list.kind} policies`, compare(list)));
+    return (["managed", "inline"] as const).map((kind) =>
+        skipIfDenied(`A role's ${kind} policies`, compare(kind)),
+    );
+}
+
+/** Lists the ARNs of a role's managed policies, or the names of its inline ones. Undefined if the role is gone. */
+async function listPolicies(
+    aws: AwsApi,
+    RoleName: string,
+    kind: "managed" | "inline",
+    Marker?: string,
+): Promise<readonly string[] | undefined> {
+    const action = kind === "managed" ? "ListAttachedRolePolicies" : "ListRolePolicies";
+    const page = await aws.call("iam", action, { RoleName, Marker });
+    if (page === undefined) return undefined;
+    const found =
+        "PolicyNames" in page
+            ? page.PolicyNames
+            : page.AttachedPolicies?.map(({ PolicyArn = "" }) => PolicyArn);
+    const rest = page.IsTruncated === true ? await listPolicies(aws, RoleName, kind, page.Marker) : [];
+    return rest?.concat(found ?? []);
 }
 
 /** Lists the ARNs and names of the policies that any resource gives the role. Some may be encrypted. */

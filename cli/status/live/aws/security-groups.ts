@@ -4,7 +4,6 @@ import type { ExportedResource } from "../../../../provider/engine/exported-stat
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
-import { listElements, listTexts, readText } from "../../../../provider/aws/api/xml";
 
 const INGRESS_TYPE = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
 const EGRESS_TYPE = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
@@ -91,27 +90,17 @@ function listDeployedRules(stack: readonly ExportedResource[], groupId: string):
     );
 }
 
-async function readLiveRules(aws: AwsApi, groupId: string, nextToken = ""): Promise<Rule[] | undefined> {
-    const xml = await aws.query("ec2", "DescribeSecurityGroupRules", {
-        "Filter.1.Name": "group-id",
-        "Filter.1.Value.1": groupId,
-        ...(nextToken !== "" && { NextToken: nextToken }),
-    });
-    if (xml === undefined) return undefined;
-    // Tags are items too.
-    const items = listElements(xml, "item").filter((item) => listTexts(item, "ipProtocol").length > 0);
-    const rules = items.map((item): Rule => {
-        const read = (name: string): string => listTexts(item, name).join("");
-        const referencedGroup = listTexts(item.getElementsByTagName("referencedGroupInfo")[0], "groupId");
-        return {
-            isEgress: read("isEgress") === "true",
-            protocol: read("ipProtocol"),
-            ports: [read("fromPort"), read("toPort")],
-            peer: [read("cidrIpv4"), read("cidrIpv6"), read("prefixListId"), ...referencedGroup].join(""),
-        };
-    });
-    const token = readText(xml, "nextToken");
-    return token === "" ? rules : (await readLiveRules(aws, groupId, token))?.concat(rules);
+async function readLiveRules(aws: AwsApi, groupId: string, NextToken?: string): Promise<Rule[] | undefined> {
+    const Filters = [{ Name: "group-id", Values: [groupId] }];
+    const page = await aws.call("ec2", "DescribeSecurityGroupRules", { Filters, NextToken });
+    if (page === undefined) return undefined;
+    const rules = (page.SecurityGroupRules ?? []).map((rule): Rule => ({
+        isEgress: rule.IsEgress === true,
+        protocol: rule.IpProtocol ?? "",
+        ports: [String(rule.FromPort), String(rule.ToPort)],
+        peer: [rule.CidrIpv4, rule.CidrIpv6, rule.PrefixListId, rule.ReferencedGroupInfo?.GroupId].join(""),
+    }));
+    return page.NextToken ? (await readLiveRules(aws, groupId, page.NextToken))?.concat(rules) : rules;
 }
 
 /** Formats a rule, such as "tcp 8200 from 10.0.0.0/16". */

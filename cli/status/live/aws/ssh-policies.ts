@@ -1,19 +1,13 @@
 /** Compares the AWS policies that decide who gets an SSH key or certificate with those in the stack's state. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { AwsRefusal } from "../../../../provider/aws/api/calls";
-import { buildAwsClientOptions } from "../../../../workloads/ssh/lambda/client-options";
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { joinParts, REFRESH_REMEDY, type Part, type Probe, type ProbeContext, type Verdict } from "../probe";
-import { connectToAws, parseAnswer, skipIfDenied, type AwsApi } from "./api";
+import { connectToAws, skipIfDenied, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
 import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_TYPE } from "./roles";
 
 const resourceSchema = z.object({ arn: z.string(), policy: z.string().nullish() });
-const policyAnswerSchema = z.object({ Policy: z.string() });
-const secretAnswerSchema = z.object({ ARN: z.string(), ResourcePolicy: z.string().nullish() });
-const keyAnswerSchema = z.object({ KeyMetadata: z.object({ KeyState: z.string() }) });
-const functionAnswerSchema = z.object({ Configuration: z.object({ FunctionArn: z.string() }) });
 
 type Resource = z.output<typeof resourceSchema>;
 
@@ -58,16 +52,14 @@ async function checkPolicies(
 }
 
 async function compareKeyPolicy(aws: AwsApi, { arn, policy }: Resource): Promise<Part> {
-    const answer = await aws.callJson("kms", "GetKeyPolicy", { KeyId: arn, PolicyName: "default" });
-    const live = parseAnswer("kms:GetKeyPolicy", policyAnswerSchema, answer);
+    const live = await aws.call("kms", "GetKeyPolicy", { KeyId: arn, PolicyName: "default" });
     if (live === undefined) return { differences: [`The key ${arn} was deleted.`] };
-    return { differences: comparePolicies(`The policy of ${arn}`, policy ?? "", live.Policy) };
+    return { differences: comparePolicies(`The policy of ${arn}`, policy ?? "", live.Policy ?? "") };
 }
 
 /** A deleted key keeps its policy for the waiting period, but no longer works. */
 async function checkKeyState(aws: AwsApi, { arn }: Resource): Promise<Part> {
-    const answer = await aws.callJson("kms", "DescribeKey", { KeyId: arn });
-    const state = parseAnswer("kms:DescribeKey", keyAnswerSchema, answer)?.KeyMetadata.KeyState;
+    const state = (await aws.call("kms", "DescribeKey", { KeyId: arn }))?.KeyMetadata?.KeyState;
     if (state === undefined) return { differences: [`The key ${arn} was deleted.`] };
     return state === "Enabled"
         ? {}
@@ -83,8 +75,7 @@ async function compareSecretPolicy(
     const ofSecret = stack.filter(({ outputs }) => outputs.secretArn === arn);
     const policySchema = z.object({ policy: z.string() });
     const [declared] = parseAll(ofSecret, "aws:secretsmanager/secretPolicy:SecretPolicy", policySchema);
-    const answer = await aws.callJson("secretsmanager", "GetResourcePolicy", { SecretId: arn });
-    const live = parseAnswer("secretsmanager:GetResourcePolicy", secretAnswerSchema, answer);
+    const live = await aws.call("secretsmanager", "GetResourcePolicy", { SecretId: arn });
     if (live === undefined) return { differences: [`The secret ${arn} was deleted.`] };
     const subject = `The policy of ${arn}`;
     return { differences: comparePolicies(subject, declared?.policy ?? "", live.ResourcePolicy ?? "") };
@@ -100,28 +91,17 @@ async function compareSignerPolicy(
     const declaredIds = stack
         .filter(({ outputs }) => outputs.function === arn || outputs.function === name)
         .map(({ outputs }) => outputs.statementId);
-    const live = parseAnswer("lambda:GetPolicy", policyAnswerSchema, await aws.getFunctionPolicy(name));
+    const live = await aws.call("lambda", "GetPolicy", { FunctionName: name });
     // Lambda answers "not found" both for a function without a policy, and for one that is gone.
     if (live === undefined) return skipIfDenied("Whether the signer exists", findFunction(aws, arn));
     const policySchema = z.object({ Statement: z.array(z.looseObject({ Sid: z.string() })) });
     const added = policySchema
-        .parse(JSON.parse(live.Policy))
+        .parse(JSON.parse(live.Policy ?? ""))
         .Statement.filter(({ Sid }) => !declaredIds.includes(Sid));
     return { differences: comparePolicies(`The policy of ${arn}`, "", JSON.stringify({ Statement: added })) };
 }
 
-async function findFunction({ region }: AwsApi, arn: string): Promise<Part> {
-    const sdk = await import("@aws-sdk/client-lambda");
-    const client = new sdk.LambdaClient({ ...buildAwsClientOptions(region), maxAttempts: 4 });
-    const answer = await client
-        .send(new sdk.GetFunctionCommand({ FunctionName: arn }))
-        .catch((error: unknown) => {
-            if (error instanceof sdk.ResourceNotFoundException) return undefined;
-            const isRefusal = error instanceof sdk.LambdaServiceException;
-            throw isRefusal
-                ? new AwsRefusal({ service: "lambda", action: "GetFunction" }, error.name)
-                : error;
-        });
-    const exists = parseAnswer("lambda:GetFunction", functionAnswerSchema, answer) !== undefined;
+async function findFunction(aws: AwsApi, arn: string): Promise<Part> {
+    const exists = (await aws.call("lambda", "GetFunction", { FunctionName: arn })) !== undefined;
     return exists ? {} : { differences: [`The function ${arn} was deleted.`] };
 }

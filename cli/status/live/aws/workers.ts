@@ -9,15 +9,8 @@ import { listLiveWorkers } from "../../../ssh/workers/roster";
 import { readWorkerRecords } from "../../../ssh/workers/worker-records";
 import { listComponents, parseAll } from "../deployed";
 import { joinSentences, type Probe, type ProbeContext, type Verdict } from "../probe";
-import { connectToAws, parseAnswer, type AwsApi } from "./api";
+import { connectToAws, type AwsApi } from "./api";
 
-const timeSchema = z.number().transform((seconds) => new Date(seconds * 1_000));
-const secretSchema = z.object({
-    RotationEnabled: z.boolean().default(false),
-    NextRotationDate: timeSchema.nullish(),
-    DeletedDate: timeSchema.nullish(),
-    VersionIdsToStages: z.record(z.string(), z.array(z.string())).default({}),
-});
 /** The event that installs the authorities on the workers. The newest one comes last. */
 const invocationSchema = z.object({
     input: z
@@ -96,11 +89,10 @@ async function findCurrentKey(
         const [invocation] = parseAll(children, "aws:lambda/invocation:Invocation", invocationSchema);
         return { publicKey: invocation?.input.authorities.at(-1), rotation: undefined, hasAuthorities: true };
     }
-    const response = await aws.callJson("secretsmanager", "DescribeSecret", { SecretId: secret.arn });
-    const live = parseAnswer("secretsmanager:DescribeSecret", secretSchema, response);
+    const live = await aws.call("secretsmanager", "DescribeSecret", { SecretId: secret.arn });
     if (live === undefined || live.DeletedDate) return undefined;
-    const { RotationEnabled, NextRotationDate, VersionIdsToStages } = live;
+    const { RotationEnabled = false, NextRotationDate, VersionIdsToStages = {} } = live;
     const current = keys.find(({ versionId }) => VersionIdsToStages[versionId]?.includes("AWSCURRENT"));
-    const rotation = { isEnabled: RotationEnabled, next: NextRotationDate ?? undefined, last: undefined };
+    const rotation = { isEnabled: RotationEnabled, next: NextRotationDate, last: undefined };
     return { publicKey: current?.publicKey, rotation };
 }

@@ -31,7 +31,7 @@ export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Prom
     await runSnapshotAction(flags, async (report) => {
         const target = readVaultTarget(flags, process.env);
         const vault = openVault(target, loadVaultAccess(() => undefined).identity);
-        const aws = await connectToRegion(flags.groupRegion);
+        const aws = connectToRegion(flags.groupRegion);
         const group = await openGroup(aws, flags.group);
         const rebuildFrom = async (source: DescribedSource): Promise<ActionResult> => {
             const result = await rebuildCluster({
@@ -45,7 +45,7 @@ export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Prom
                     // A person who is asked must read the plan, also if standard error is no terminal.
                     if (flags.confirm === undefined) process.stderr.write(`${escapeMultiline(plan)}\n`);
                     else report.log({ event: "plan", plan }, plan);
-                    const subject = `the cluster ${group.name} in ${aws.region ?? ""} with ${source.description}`;
+                    const subject = `the cluster ${group.name} in ${aws.region} with ${source.description}`;
                     if (!(await confirmName(flags, subject, group.name))) throw notConfirmedError(group.name);
                 },
                 report(step) {

@@ -133,7 +133,7 @@ async function explainFailure(
         const settings = provider && (await readLastOutputs(provider));
         return connectAsProvider(
             (name) => (settings === undefined ? pulumi.runtime.getConfig(`aws:${name}`) : settings[name]),
-            scope,
+            scope.region,
         );
     }, query);
 }

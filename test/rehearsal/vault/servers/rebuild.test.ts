@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import { listElements, readText } from "../../../../provider/aws/api/xml";
+import { listElements, readText } from "../../../support/aws/xml";
 import { vaultInitialization } from "../../../../provider/vault/initialization/initialization";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import { REGION } from "../../../../tools/services/aws/moto-calls";

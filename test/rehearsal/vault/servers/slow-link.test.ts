@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import { readText } from "../../../../provider/aws/api/xml";
+import { readText } from "../../../support/aws/xml";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";

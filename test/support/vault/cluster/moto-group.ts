@@ -1,11 +1,5 @@
 /** The only Auto Scaling group of a region on moto: its instances, and the steps of AWS that moto leaves out. */
-import {
-    listChildren,
-    listElements,
-    listTexts,
-    readChildText,
-    readText,
-} from "../../../../provider/aws/api/xml";
+import { listChildren, listElements, listTexts, readChildText, readText } from "../../aws/xml";
 import type { Form } from "../../../../tools/services/aws/mock/calls";
 import { callQuery, REGION } from "../../../../tools/services/aws/moto-calls";
 

@@ -8,7 +8,7 @@ import { mkdirSync } from "node:fs";
 import { connect, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readText } from "../../../../provider/aws/api/xml";
+import { readText } from "../../aws/xml";
 import { renderServerConfig } from "../../../../components/vault/vault-cluster/node/server-config";
 import { JOIN_TAG, PORTS } from "../../../../components/vault/vault-cluster/node/settings";
 import { buildUserData } from "../../../../components/vault/vault-cluster/node/user-data";

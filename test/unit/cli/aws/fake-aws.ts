@@ -17,14 +17,26 @@ interface FakeAws {
     /** The bodies of the running test's requests. */
     requests: string[];
     respond: (body: string, request: IncomingMessage) => AwsReply;
+    /** Changes one of the variables that point at this server, for the running test. */
+    readonly setVariable: ReturnType<typeof useEnvironment>;
 }
 
 export const ACCESS_DENIED: AwsReply = { status: 400, body: '{"__type":"AccessDeniedException"}' };
 
+/** An answer in the XML of IAM or STS. EC2's has no element for the result. */
+export function toXmlReply(action: string, content: string): AwsReply {
+    const result = action.startsWith("Describe") ? content : `<${action}Result>${content}</${action}Result>`;
+    return { body: `<${action}Response>${result}</${action}Response>` };
+}
+
+export function toXmlError(status: number, code: string): AwsReply {
+    return { status, body: `<ErrorResponse><Error><Code>${code}</Code></Error></ErrorResponse>` };
+}
+
 /** Call it at the top of a test file. */
 export function useFakeAws(): FakeAws {
     const setVariable = useEnvironment();
-    const aws: FakeAws = { url: "", requests: [], respond: () => ACCESS_DENIED };
+    const aws: FakeAws = { url: "", requests: [], respond: () => ACCESS_DENIED, setVariable };
     let stop: () => Promise<void>;
     beforeEach(async () => {
         const server = createServer((request, response) => {

@@ -5,7 +5,7 @@ import { ENCRYPTED_VALUE, type ExportedResource } from "../../../../provider/eng
 import { computeSshFingerprint } from "../../../../provider/ssh/public-key";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { marshallItem } from "../../../../workloads/ssh/workers/dynamodb-attributes";
-import { ACCESS_DENIED, useFakeAws, type AwsReply } from "../aws/fake-aws";
+import { ACCESS_DENIED, toXmlError, toXmlReply, useFakeAws, type AwsReply } from "../aws/fake-aws";
 
 /** By action, or by the end of Lambda's path. A text is the content of an XML answer, and a list has its pages. */
 type Replies = Readonly<Record<string, string | readonly (string | AwsReply)[] | AwsReply>>;
@@ -14,6 +14,7 @@ const aws = useFakeAws();
 const ADMIN = "arn:aws:iam::aws:policy/AdministratorAccess";
 const PROXY_PAGE = { body: "<html><body>Sign in.</body></html>" };
 const NOT_FOUND = { status: 404, body: '{"__type":"ResourceNotFoundException"}' };
+const IAM_DENIED = toXmlError(403, "AccessDenied");
 const toJson = (value: object): AwsReply => ({ body: JSON.stringify(value) });
 const toPolicy = (Principal: string) => JSON.stringify({ Statement: [{ Principal }] });
 const toArn = (service: string, resource: string) => `arn:aws:${service}:eu-west-3:123456789012:${resource}`;
@@ -40,12 +41,10 @@ async function check(resources: readonly ExportedResource[], replies: Replies, t
                 .split(/[./]/)
                 .at(-1) ??
             "";
-        if (action === "GetCallerIdentity") return { body: "<Account>123456789012</Account>" };
+        if (action === "GetCallerIdentity") return toXmlReply(action, "<Account>123456789012</Account>");
         const pages = [replies[action.startsWith("arn") ? "GetFunction" : action] ?? ACCESS_DENIED].flat();
         const reply = pages[Number(form.get("Marker") ?? form.get("NextToken"))] ?? "";
-        return typeof reply === "string"
-            ? { body: `<${action}Response>${reply}</${action}Response>` }
-            : reply;
+        return typeof reply === "string" ? toXmlReply(action, reply) : reply;
     };
     return (await checkLive(resources)).find((finding) => finding.topic === topic);
 }
@@ -54,20 +53,27 @@ const ROLE_TYPE = "aws:iam/role:Role";
 const ATTACHMENT_TYPE = "aws:iam/rolePolicyAttachment:RolePolicyAttachment";
 const INLINE_TYPE = "aws:iam/rolePolicy:RolePolicy";
 const ROLE = { name: "reader", arn: toArn("iam", "role/reader"), assumeRolePolicy: toPolicy("sso") };
-const TRUST = `<AssumeRolePolicyDocument>${toPolicy("sso")}</AssumeRolePolicyDocument>`;
-const attached = (arn: string) =>
-    `<member><PolicyName>any</PolicyName><PolicyArn>${arn}</PolicyArn></member>`;
+const describeRole = (more = "") =>
+    `<Role><AssumeRolePolicyDocument>${toPolicy("sso")}</AssumeRolePolicyDocument>${more}</Role>`;
+const TRUST = describeRole();
+const listMembers = (list: string, members: string[]) =>
+    `<${list}>${members.map((each) => `<member>${each}</member>`).join("")}</${list}>`;
+const attached = (...arns: string[]) =>
+    listMembers(
+        "AttachedPolicies",
+        arns.map((arn) => `<PolicyName>any</PolicyName><PolicyArn>${arn}</PolicyArn>`),
+    );
 
 describe("a role of FederatedCredentials", () => {
     const HEALTHY = {
         GetRole: TRUST,
         GetRolePolicy: `<PolicyDocument>${toPolicy("own")}</PolicyDocument>`,
         ListAttachedRolePolicies: attached("arn:own"),
-        ListRolePolicies: "<member>work</member>",
+        ListRolePolicies: listMembers("PolicyNames", ["work"]),
     };
     const BY_HAND = {
-        ListAttachedRolePolicies: attached("arn:own") + attached(ADMIN),
-        ListRolePolicies: "<member>work</member><member>more</member>",
+        ListAttachedRolePolicies: attached("arn:own", ADMIN),
+        ListRolePolicies: listMembers("PolicyNames", ["work", "more"]),
     };
     const checkRole = (
         replies: Replies,
@@ -140,10 +146,10 @@ describe("a role of FederatedCredentials", () => {
             { GetRolePolicy: `<PolicyDocument>${toPolicy("*")}</PolicyDocument>` },
             {},
         ],
-        ["The role reader was deleted.", { ListRolePolicies: NOT_FOUND }, {}],
+        ["The role reader was deleted.", { ListRolePolicies: toXmlError(404, "NoSuchEntity") }, {}],
         [
             "can last 43200 seconds instead of 3600",
-            { GetRole: `${TRUST}<MaxSessionDuration>43200</MaxSessionDuration>` },
+            { GetRole: describeRole("<MaxSessionDuration>43200</MaxSessionDuration>") },
             { maxSessionDuration: 3_600 },
         ],
         ["has lost the permissions boundary arn:limit", {}, { permissionsBoundary: "arn:limit" }],
@@ -153,7 +159,9 @@ describe("a role of FederatedCredentials", () => {
     });
 
     test("stays OK with a boundary that was added by hand", async () => {
-        const GetRole = `${TRUST}<PermissionsBoundaryArn>arn:limit</PermissionsBoundaryArn>`;
+        const GetRole = describeRole(
+            "<PermissionsBoundary><PermissionsBoundaryArn>arn:limit</PermissionsBoundaryArn></PermissionsBoundary>",
+        );
         const additions = ["The role reader has the permissions boundary arn:limit."];
         expect(await checkRole({ GetRole })).toMatchObject({ state: "ok", additions });
     });
@@ -162,14 +170,14 @@ describe("a role of FederatedCredentials", () => {
         "without %s",
         (action) => {
             test("leaves out only that part, if it is denied", async () => {
-                expect(await checkRole({ [action]: ACCESS_DENIED })).toMatchObject({
+                expect(await checkRole({ [action]: IAM_DENIED })).toMatchObject({
                     state: "ok",
                     text: "The parts that could be checked are as deployed.",
                     unchecked: [expect.stringContaining(`Grant this role iam:${action}.`)],
                 });
             });
 
-            test.each([PROXY_PAGE, { body: "" }, { status: 403, body: "<Code>ExpiredToken</Code>" }])(
+            test.each([PROXY_PAGE, { body: "" }, toXmlError(403, "ExpiredToken")])(
                 "is unknown after %j",
                 async (reply) => {
                     expect(await checkRole({ [action]: reply })).toMatchObject({ state: "unknown" });
@@ -227,10 +235,10 @@ describe("the SSH components", () => {
         ["attention", "trust policy of reader has gained", { GetRole: TRUST.replace("sso", "*") }],
         ["ok", "Grant this role lambda:GetFunction.", { GetFunction: ACCESS_DENIED }],
         ["ok", "Grant this role kms:DescribeKey.", { DescribeKey: ACCESS_DENIED }],
-        ["ok", "Grant this role iam:GetRole.", { GetRole: ACCESS_DENIED }],
+        ["ok", "Grant this role iam:GetRole.", { GetRole: IAM_DENIED }],
         ["ok", `has the managed policy ${ADMIN}`, { ListAttachedRolePolicies: attached(ADMIN) }],
-        ["unknown", "The request failed", { GetKeyPolicy: PROXY_PAGE }],
-        ["attention", "A part whose request failed.", { GetKeyPolicy: PROXY_PAGE, GetFunction: NOT_FOUND }],
+        ["unknown", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE }],
+        ["attention", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE, GetFunction: NOT_FOUND }],
         ["unknown", "Grant this role lambda:GetPolicy.", { policy: ACCESS_DENIED }],
         ["unknown", "lambda:GetPolicy is not AWS's", { policy: toJson({}) }],
         ["unknown", "lambda:GetFunction is not AWS's", { GetFunction: toJson({}) }],
@@ -303,7 +311,14 @@ describe("the SSH components", () => {
 test.each<[string, string, string | AwsReply]>([
     ["ok", "as deployed", ""],
     ["attention", "has gained tcp 22 from 0.0.0.0/0", describeRule("0.0.0.0/0")],
-    ["attention", "sg-1 was deleted", { status: 400, body: "<Code>InvalidGroup.NotFound</Code>" }],
+    [
+        "attention",
+        "sg-1 was deleted",
+        {
+            status: 400,
+            body: "<Response><Errors><Error><Code>InvalidGroup.NotFound</Code></Error></Errors></Response>",
+        },
+    ],
     ["unknown", "is not AWS's", PROXY_PAGE],
 ])("a security group is %s after the second page of its rules: %s", async (state, phrase, page) => {
     const outputs = {
@@ -321,5 +336,5 @@ test.each<[string, string, string | AwsReply]>([
 });
 
 function describeRule(range: string): string {
-    return `<item><ipProtocol>tcp</ipProtocol><fromPort>22</fromPort><toPort>22</toPort><cidrIpv4>${range}</cidrIpv4></item>`;
+    return `<securityGroupRuleSet><item><ipProtocol>tcp</ipProtocol><fromPort>22</fromPort><toPort>22</toPort><cidrIpv4>${range}</cidrIpv4></item></securityGroupRuleSet>`;
 }

@@ -5,7 +5,7 @@ import { CliProcess } from "../../../../provider/cloudhsm/cli/cli-process";
 import { assertFinding, runChecks } from "../../../support/status/findings";
 import { useEnvironment } from "../../cleanup";
 import { APPROVERS, CLUSTER, POLICY } from "../../provider/cloudhsm/fake-cluster";
-import { ACCESS_DENIED, useFakeAws, type AwsReply } from "../aws/fake-aws";
+import { toXmlError, toXmlReply, useFakeAws, type AwsReply } from "../aws/fake-aws";
 
 const aws = useFakeAws();
 const setVariable = useEnvironment();
@@ -24,21 +24,24 @@ const exportResource = (type: string, outputs: Record<string, unknown>) => ({
 describe("AWS sign-in", () => {
     const ACCOUNT = "123456789012";
     const trust = (Principal: string) => JSON.stringify({ Statement: [{ Principal }] });
-    const describeRole = (principal: string) => ({
-        body: `<AssumeRolePolicyDocument>${encodeURIComponent(trust(principal))}</AssumeRolePolicyDocument>`,
-    });
+    const describeRole = (principal: string) =>
+        toXmlReply(
+            "GetRole",
+            `<Role><AssumeRolePolicyDocument>${encodeURIComponent(trust(principal))}</AssumeRolePolicyDocument></Role>`,
+        );
 
     function check(
         account: string,
         role: AwsReply,
         change = {},
         reads: ReturnType<typeof exportResource>[] = [],
+        provider = role,
     ) {
         aws.respond = (body) => {
             const action = new URLSearchParams(body).get("Action") ?? "";
-            if (action === "GetCallerIdentity") return { body: `<Account>${account}</Account>` };
-            const reply = action.startsWith("List") ? { body: "" } : role;
-            return { ...reply, body: `<${action}Response>${reply.body}</${action}Response>` };
+            if (action === "GetCallerIdentity") return toXmlReply(action, `<Account>${account}</Account>`);
+            if (action === "GetOpenIDConnectProvider") return provider;
+            return action.startsWith("List") ? toXmlReply(action, "") : role;
         };
         const outputs = {
             name: "reader",
@@ -56,8 +59,8 @@ describe("AWS sign-in", () => {
     test.each<[string, string, AwsReply]>([
         ["ok", "as deployed", describeRole("sso")],
         ["attention", "gained Principal=*", describeRole("*")],
-        ["attention", "was deleted", { status: 404, body: "<Code>NoSuchEntity</Code>" }],
-        ["unknown", "AWS refused iam:GetRole", ACCESS_DENIED],
+        ["attention", "was deleted", toXmlError(404, "NoSuchEntity")],
+        ["unknown", "AWS refused iam:GetRole", toXmlError(403, "AccessDenied")],
         ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }],
     ])("is %s: %s", async (state, phrase, role) => {
         expect(await check(ACCOUNT, role)).toMatchObject([{ state, text: expect.stringContaining(phrase) }]);
@@ -88,18 +91,26 @@ describe("AWS sign-in", () => {
                 name: "reader",
                 assumeRolePolicy: trust("*"),
             });
-            const body = `<Result>${describeRole("sso").body}<ClientIDList><member>${kept}</member><member>new</member></ClientIDList></Result>`;
+            const clients = `<ClientIDList><member>${kept}</member><member>new</member></ClientIDList>`;
+            const provided = toXmlReply("GetOpenIDConnectProvider", clients);
             expect(
-                await check(ACCOUNT, { body }, {}, [
-                    { ...provider, name: "it-provider" },
-                    { ...former, name: "it:reader" },
-                ]),
+                await check(
+                    ACCOUNT,
+                    describeRole("sso"),
+                    {},
+                    [
+                        { ...provider, name: "it-provider" },
+                        { ...former, name: "it:reader" },
+                    ],
+                    provided,
+                ),
             ).toMatchObject([{ state }]);
         },
     );
 
     test("does not repeat AWS's message, which may quote the session token", async () => {
-        const body = "<Code>SignatureDoesNotMatch</Code><Message>x-amz-security-token:hush</Message>";
+        const body =
+            "<ErrorResponse><Error><Code>SignatureDoesNotMatch</Code><Message>x-amz-security-token:hush</Message></Error></ErrorResponse>";
         const printed = JSON.stringify(await check(ACCOUNT, { status: 403, body }));
         expect(printed).toContain("SignatureDoesNotMatch");
         expect(printed).not.toContain("hush");

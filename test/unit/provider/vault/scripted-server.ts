@@ -67,7 +67,8 @@ export class ScriptedServer {
         const { method = "", url = "", headers } = request;
         const bytes = await buffer(request);
         const operation =
-            headers["x-amz-target"]?.toString().split(".")[1] ?? /^Action=(\w+)/.exec(bytes.toString())?.[1];
+            headers["x-amz-target"]?.toString().split(".")[1] ??
+            /(?:^|&)Action=(\w+)/.exec(bytes.toString())?.[1];
         const line = operation ?? `${method} ${url.replace(/^(http:\/\/[^/]+)?\/(v1\/)?|\?.*/g, "")}`;
         const body = bytes.indexOf("{") === 0 ? (JSON.parse(bytes.toString()) as Call["body"]) : {};
         const call = { line, headers, token: headers["x-vault-token"], body, bytes };

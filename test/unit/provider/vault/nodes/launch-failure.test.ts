@@ -1,27 +1,29 @@
 /** Which of Auto Scaling's activities explains missing nodes, and with which credentials they are read. */
 import { writeFileSync } from "node:fs";
-import { devNull } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
+import { createAwsApi } from "../../../../../provider/aws/api/calls";
 import { connectAsProvider } from "../../../../../provider/aws/api/provider-settings";
 import { explainLaunchFailure } from "../../../../../provider/vault/nodes/launch-failure";
 import { errorResponse, queryResponse } from "../../../../../tools/services/aws/mock/calls";
 import { MotoProxy } from "../../../../../tools/services/aws/mock/moto-proxy";
 import { formatActivities, SPOT_QUOTA } from "../../../../support/vault/cluster/scaling-activities";
-import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
+import { useTemporaryFolders } from "../../../cleanup";
+import { toXmlReply, useFakeAws } from "../../../cli/aws/fake-aws";
 
-const setVariable = useEnvironment();
 const createFolder = useTemporaryFolders();
 const QUERY = { groupName: "vault", groupArn: "own", since: new Date(0) };
 const at = (seconds: number, StatusCode = "Failed") => ({
     StartTime: new Date(seconds * 1_000).toISOString(),
     StatusCode,
 });
-const explain = (...activities: Record<string, string>[]) =>
-    explainLaunchFailure(
-        () => Promise.resolve({ query: () => Promise.resolve(formatActivities(...activities)) }),
-        QUERY,
-    );
+const fakeAws = useFakeAws();
+const { setVariable } = fakeAws;
+function explain(...activities: Record<string, string>[]) {
+    const result = `<DescribeScalingActivitiesResult>${formatActivities(...activities)}</DescribeScalingActivitiesResult>`;
+    fakeAws.respond = () => toXmlReply("DescribeScalingActivities", result);
+    return explainLaunchFailure(() => Promise.resolve(createAwsApi("eu-west-3")), QUERY);
+}
 
 test.each([
     [SPOT_QUOTA, "L-34B43A08"],
@@ -58,10 +60,7 @@ describe("with a provider's settings", () => {
     let aws: MotoProxy;
     let url: string;
     const explainAs = (settings: Record<string, unknown>) =>
-        explainLaunchFailure(
-            () => connectAsProvider((name) => settings[name], { partition: "aws", region: "eu-west-3" }),
-            QUERY,
-        );
+        explainLaunchFailure(() => connectAsProvider((name) => settings[name], "eu-west-3"), QUERY);
     const listKeys = () => aws.calls.map(({ accessKeyId }) => accessKeyId);
 
     beforeEach(async () => {
@@ -72,15 +71,11 @@ describe("with a provider's settings", () => {
             "sts:*": (call) =>
                 queryResponse(
                     call,
-                    `<AccessKeyId>${call.form.RoleArn ?? ""}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>`,
+                    `<Credentials><AccessKeyId>${call.form.RoleArn ?? ""}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken></Credentials>`,
                 ),
         });
         url = await aws.listen("127.0.0.1");
-        for (const name of Object.keys(process.env))
-            if (name.startsWith("AWS_")) setVariable(name, undefined);
-        for (const name of ["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"]) setVariable(name, devNull);
         for (const name of ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) setVariable(name, "ambient");
-        setVariable("AWS_EC2_METADATA_DISABLED", "true");
         setVariable("AWS_ENDPOINT_URL", url);
     });
     afterEach(() => {
@@ -111,6 +106,18 @@ describe("with a provider's settings", () => {
         await explainAs({ profile: "prod", sharedCredentialsFiles: [file] });
         await explainAs({});
         expect(listKeys()).toEqual(["profile", "ambient"]);
+    });
+
+    test("calls the endpoint of its profile", async () => {
+        const file = join(createFolder(), "config");
+        const keys = "aws_access_key_id = profile\naws_secret_access_key = s";
+        writeFileSync(
+            file,
+            `[default]\nendpoint_url = ${fakeAws.url}\n[profile prod]\nendpoint_url = ${url}\n${keys}`,
+        );
+        setVariable("AWS_CONFIG_FILE", file);
+        setVariable("AWS_ENDPOINT_URL", undefined);
+        expect(await explainAs({ profile: "prod" })).toContain(SPOT_QUOTA);
     });
 
     test("says why it cannot read the reason", async () => {

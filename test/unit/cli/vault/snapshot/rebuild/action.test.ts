@@ -23,10 +23,11 @@ const nest = (path: string, text = "") =>
 const buildXml = (path: string, text = "") => Buffer.from(nest(`Response/${path}`, text));
 const describeGroup = (targetGroup: string) =>
     buildXml(
-        "AutoScalingGroups/member",
+        "DescribeAutoScalingGroupsResult/AutoScalingGroups/member",
         nest("MixedInstancesPolicy/LaunchTemplate/LaunchTemplateSpecification/LaunchTemplateId", "lt-1") +
             nest("TargetGroupARNs/member", targetGroup),
     );
+const USER_DATA = "launchTemplateVersionSet/item/launchTemplateData/userData";
 const settings = {
     path: SETTINGS_FILE,
     content: JSON.stringify({ nodes: 3, kmsKeyArn: SEAL_KEY, binary: {} }),
@@ -44,14 +45,14 @@ async function run(flags: Partial<RebuildFlags>, script: Script): Promise<string
         "GET sys/seal-status": { initialized: false, sealed: true },
         DescribeAutoScalingGroups: describeGroup("targets"),
         DescribeLaunchTemplateVersions: buildXml(
-            "userData",
+            USER_DATA,
             btoa(JSON.stringify({ write_files: [settings] })),
         ),
-        DescribeInstances: buildXml("instancesSet"),
-        DescribeTargetHealth: buildXml("TargetHealthDescriptions"),
+        DescribeInstances: buildXml("reservationSet"),
+        DescribeTargetHealth: buildXml("DescribeTargetHealthResult/TargetHealthDescriptions"),
         DescribeSnapshots: buildXml("snapshotSet"),
         DescribeKey: { KeyMetadata: { KeyState: "Enabled" } },
-        CreateOrUpdateTags: new Reply(403, buildXml("Code", "AccessDenied")),
+        CreateOrUpdateTags: new Reply(403, buildXml("Error/Code", "AccessDenied")),
         ...script,
     });
     const vaultCaFile = join(createFolder(), "ca.pem");
@@ -81,12 +82,12 @@ test("a rebuild considers only its cluster's instances, and stops if it cannot r
 test.each<[string, Partial<RebuildFlags>, Script]>([
     ["not the name you gave", { confirm: "other" }, {}],
     ["Unknown region", { groupRegion: "nowhere" }, {}],
-    ["There is no Auto Scaling group", {}, { DescribeAutoScalingGroups: buildXml("AutoScalingGroups") }],
     [
-        "was not created by VaultCluster",
+        "There is no Auto Scaling group",
         {},
-        { DescribeLaunchTemplateVersions: buildXml("userData", "other") },
+        { DescribeAutoScalingGroups: buildXml("DescribeAutoScalingGroupsResult/AutoScalingGroups") },
     ],
+    ["was not created by VaultCluster", {}, { DescribeLaunchTemplateVersions: buildXml(USER_DATA, "other") }],
     ["has no target group", {}, { DescribeAutoScalingGroups: describeGroup("") }],
     ["is in the state Disabled", {}, { DescribeKey: { KeyMetadata: { KeyState: "Disabled" } } }],
     ["does not match its manifest", {}, { [ARCHIVE]: Buffer.from("damaged") }],
@@ -103,7 +104,9 @@ test("the result ends with the live status", () => {
 
 test("no step is taken until AWS returns the progress that was written", async () => {
     jest.spyOn(timers, "setTimeout").mockResolvedValue(undefined);
-    await expect(run({}, { CreateOrUpdateTags: buildXml("Result") })).rejects.toThrow("was just written");
+    await expect(run({}, { CreateOrUpdateTags: buildXml("ResponseMetadata") })).rejects.toThrow(
+        "was just written",
+    );
     expect(listChanges()).toEqual(["CreateOrUpdateTags"]);
 });
 
@@ -160,7 +163,7 @@ test.each([
     ],
 ])("the launch template decides whether a slow link will do: %s", async (reason, content, changes) => {
     const files = [settings, { path: "/usr/local/lib/portcullis/server.hcl", content }];
-    const template = buildXml("userData", btoa(JSON.stringify({ write_files: files })));
+    const template = buildXml(USER_DATA, btoa(JSON.stringify({ write_files: files })));
     await expect(run({}, { ...serveLink(5), DescribeLaunchTemplateVersions: template })).rejects.toThrow(
         reason,
     );
