@@ -1,8 +1,8 @@
 /** `portcullis comment`: turns the output of a preview into a pull request comment. */
 import { Command, Option } from "commander";
 import { PortcullisError } from "../../provider/shared/errors";
-import { readStandardInput, decodeBytes } from "../../provider/shared/input/file-text";
-import { LIMITS, tooLargeError } from "../../provider/shared/input/limits";
+import { readStandardInput } from "../../provider/shared/input/file-text";
+import { LIMITS } from "../../provider/shared/input/limits";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { withExamples } from "../shared/help";
 import { findProjectName } from "../../sdk/plugin/project";
@@ -65,19 +65,8 @@ async function printComment({ stack, outcome, json, verdict }: CommentFlags): Pr
 /** Longer lines are truncated, because they could not fit in a comment anyway. */
 const MAX_LINE_LENGTH = 100_000;
 
-/**
- * Removes colour codes and escapes other control characters, line by line to limit memory use. Escaping lengthens the
- * text, so the size limit is checked again.
- */
+/** Removes colour codes, and escapes other control characters. */
 function cleanOutput(text: string): string {
-    // The extra byte holds the newline that the loop adds to the last line. The result omits it.
-    const bytes = Buffer.allocUnsafe(LIMITS.preview.bytes + 1);
-    let length = 0;
-    for (const line of text.split("\n")) {
-        const cleanLine = `${escapeMultiline(line.slice(0, MAX_LINE_LENGTH).replaceAll(/\u001b\[[\d;]*m/g, ""))}\n`;
-        if (length + Buffer.byteLength(cleanLine) > bytes.length)
-            throw tooLargeError("The text on standard input", LIMITS.preview);
-        length += bytes.write(cleanLine, length);
-    }
-    return decodeBytes(bytes.subarray(0, length - 1));
+    const lines = text.split("\n").map((line) => line.slice(0, MAX_LINE_LENGTH));
+    return escapeMultiline(lines.join("\n").replaceAll(/\u001b\[[\d;]*m/g, ""));
 }

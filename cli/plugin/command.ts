@@ -5,7 +5,7 @@ import { Command } from "commander";
 import { findCopy, findStableLink } from "../../provider/engine/installation/copies";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileBytes } from "../../provider/shared/input/file-text";
-import { decodeText, encodeLike } from "../../provider/shared/input/encoding";
+import { decodeLines, encodeLike } from "../../provider/shared/input/encoding";
 import { LIMITS } from "../../provider/shared/input/limits";
 import { printJson } from "../shared/json";
 import { ask } from "../shared/terminal/questions";
@@ -45,7 +45,7 @@ async function runPlugin({ yes = false, json = false }: { yes?: boolean; json?: 
     }
     const file = join(projectFolder, "Pulumi.yaml");
     const bytes = readFileBytes(file, LIMITS.yaml);
-    const text = decodeText(bytes);
+    const text = decodeLines(bytes, `The file ${file}`);
     const relativePackagePath = relative(projectFolder, packageFolder).replaceAll("\\", "/");
     const updatedText = enablePlugin(text, relativePackagePath);
     if (updatedText === text) {

@@ -9,7 +9,7 @@ import { errorCode } from "../../provider/shared/error-code";
 const streamCache = new Map<string, { readonly flag: string; readonly text: Promise<string> }>();
 
 /** Reads a file, a pipe or `-` (standard input). @throws PortcullisError if it is unreadable or too large */
-export async function readText(path: string, flag: string, limit: Limit = LIMITS.small): Promise<string> {
+export async function readText(path: string, flag: string, limit: Limit = LIMITS.settings): Promise<string> {
     try {
         const isStream = path === "-" || (await stat(path)).isFIFO();
         return await (isStream ? readStream(path, flag, limit) : readFileTextAsync(path, limit));

@@ -14,7 +14,7 @@ export async function runStatus(flags: StackStatusFlags): Promise<void> {
     const period = choosePeriod(flags);
     const text = await readText(flags.state, "--state", LIMITS.state);
     const { live: isLive = false, profile, allowPlainHttp = false } = flags;
-    const details = parseStateDetails(text, flags.state === "-" ? "standard input" : flags.state, isLive);
+    const details = parseStateDetails(text, flags.state === "-" ? "standard input" : flags.state);
     const liveOptions = {
         now: period.now,
         allowPlainHttp,

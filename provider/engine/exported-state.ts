@@ -2,9 +2,9 @@
 import { z } from "zod";
 import { PortcullisError } from "../shared/errors";
 import { parseJson } from "../shared/input/json";
-import { LIMITS } from "../shared/input/limits";
-import { EXPORT_STATE_REMEDY, parseStateJson } from "./state-json";
 import { parseUrn, ATTEMPT_TYPE, IDENTITY_OUTPUT } from "./engine-names";
+
+const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file state.json`.";
 
 /** The placeholder for a value that is encrypted in the state. */
 export const ENCRYPTED_VALUE: unique symbol = Symbol("encrypted in the state");
@@ -23,7 +23,6 @@ export interface ExportedResource {
     readonly providerId?: string;
     readonly id?: string;
     readonly outputs: Readonly<Record<string, unknown>>;
-    /** Without `withChildren`, `parseStateDetails` reads none. With it, only those of records and OUTSCALE's resources. */
     readonly inputs?: Readonly<Record<string, unknown>>;
     /** Whether the resource was replaced and is waiting for the next deployment to delete it. */
     readonly isPendingDelete: boolean;
@@ -99,7 +98,7 @@ const stateSchema = z.union([
  * @throws PortcullisError `InvalidInput`, which quotes none of the content
  */
 export function parseExportedState(text: string, file: string): ExportedState {
-    return toExportedState(parseStateJson(text, `The state in ${file}`), file);
+    return toExportedState(parseStateJson(text, file), file);
 }
 
 /** Does the same as `parseExportedState` for JSON that is already parsed. */
@@ -107,12 +106,9 @@ export function toExportedState(json: unknown, file: string): ExportedState {
     return buildState(parseDeployment(json, file), revealSecret);
 }
 
-/**
- * Parses a state like `parseExportedState`, and keeps its secrets apart from the rest.
- * @param withChildren reads all resources of other packages that this package's components have declared
- */
-export function parseStateDetails(text: string, file: string, withChildren = false): StateDetails {
-    const deployment = parseDeployment(parseStateJson(text, `The state in ${file}`, withChildren), file);
+/** Parses a state like `parseExportedState`, and keeps its secrets apart from the rest. */
+export function parseStateDetails(text: string, file: string): StateDetails {
+    const deployment = parseDeployment(parseStateJson(text, file), file);
     const current = deployment.resources.filter((resource) => !resource.delete);
     const secrets = { areReadable: false };
     const state = buildState(deployment, ({ plaintext }) => {
@@ -148,6 +144,10 @@ export function parseStateDetails(text: string, file: string, withChildren = fal
             .filter(({ initErrors }) => (initErrors ?? []).length > 0)
             .map(({ urn }) => urn),
     };
+}
+
+function parseStateJson(text: string, file: string): unknown {
+    return parseJson(text, `The state in ${file}`, { hideKeys: true, remedy: EXPORT_STATE_REMEDY });
 }
 
 interface Deployment {
@@ -227,7 +227,7 @@ function unwrapProperties(object: Record<string, unknown>, readSecret: ReadSecre
 function revealSecret({ plaintext }: Readonly<Record<string, unknown>>): unknown {
     if (typeof plaintext !== "string") return ENCRYPTED_VALUE;
     try {
-        return unwrapSecrets(parseJson(plaintext, "A secret", { limit: LIMITS.state }), revealSecret);
+        return unwrapSecrets(parseJson(plaintext, "A secret"), revealSecret);
     } catch {
         return ENCRYPTED_VALUE;
     }

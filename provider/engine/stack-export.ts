@@ -12,8 +12,9 @@ import { toShortLine } from "../shared/text/one-line";
 import { listStackNames, mayGoWithoutState, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
+import { LIMITS } from "../shared/input/limits";
 
-const EXEC_LIMITS = { timeout: 60_000, maxBuffer: 512 * 1024 * 1024 };
+const EXEC_LIMITS = { timeout: 60_000, maxBuffer: LIMITS.state.bytes };
 const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
 
 type RunContext = Pick<Context<unknown>, "declared" | "log">;

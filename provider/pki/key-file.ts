@@ -5,6 +5,7 @@ import { writeNewFile } from "../shared/files/new-file";
 import { errorCode } from "../shared/error-code";
 import { decryptPrivateKey, encryptPrivateKey } from "./x509/keys";
 import { readFileTextAsync } from "../shared/input/file-text";
+import { LIMITS } from "../shared/input/limits";
 
 /** The location of an AES-256 encrypted private key, and of its passphrase. */
 export interface KeyFile {
@@ -77,7 +78,7 @@ export async function writeKeyFile(file: KeyFile, privateKeyPem: string, propert
 
 async function readTextIfExists(file: KeyFile, property: string): Promise<string | undefined> {
     try {
-        return await readFileTextAsync(file.path);
+        return await readFileTextAsync(file.path, LIMITS.pem);
     } catch (error) {
         if (errorCode(error) === "ENOENT") return undefined;
         throw invalidInput(

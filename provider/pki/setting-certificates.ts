@@ -10,17 +10,12 @@ import { findCertificateBlocks, decodeCertificatePem } from "./x509/pem";
  * @param kind "client" for a certificate with its chain, which is then put first
  * @throws PortcullisError `InvalidConfiguration`, which names the setting and never quotes the file
  */
-export function readSettingCertificates(
-    name: string,
-    content: string,
-    kind: "client" | "trusted",
-    file?: string,
-): string {
+export function readSettingCertificates(name: string, content: string, kind: "client" | "trusted"): string {
     try {
         const pems =
             kind === "client"
-                ? splitBundle(withoutTrustedBlocks(content), { isLocal: true, isPlainOnly: true, file })
-                : splitBundle(content, { isLocal: true, file });
+                ? splitBundle(withoutTrustedBlocks(content), { isLocal: true, isPlainOnly: true })
+                : splitBundle(content, { isLocal: true });
         // Node would silently drop a malformed certificate, and all after it.
         for (const block of pems.flatMap(findCertificateBlocks)) decodeCertificatePem(block);
         return (kind === "client" ? withLeafFirst(pems) : pems).join("");

@@ -16,7 +16,7 @@ export function readProfiles(environment: Environment = process.env): Profiles {
         const override = environment[variable] ?? "";
         try {
             const path = override === "" ? join(homedir(), ".aws", defaultFileName) : expandHome(override);
-            return readFileText(path, LIMITS.settings);
+            return readFileText(path, { ...LIMITS.settings, isLenient: true });
         } catch {
             return "";
         }

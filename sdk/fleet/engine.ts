@@ -19,6 +19,7 @@ import { wrapInlineProgram } from "./inline-program";
 import { findAccessTables, findWarnings } from "./messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
+import { LIMITS } from "../../provider/shared/input/limits";
 
 export type FleetOperation = "preview" | "up" | "refresh" | "destroy";
 
@@ -199,10 +200,10 @@ async function openStack(
         )
             throw error;
         // `stack init` has no `--config-file`, and writes the new key to the stack's own file. The state has it too.
-        const original = existsSync(ownPath) ? readFileBytes(ownPath) : undefined;
+        const original = existsSync(ownPath) ? readFileBytes(ownPath, LIMITS.yaml) : undefined;
         return automation.Stack.create(account.stack, workspace).finally(() => {
             if (original === undefined) rmSync(ownPath, { force: true });
-            else if (!original.equals(readFileBytes(ownPath))) writeFileSync(ownPath, original);
+            else if (!original.equals(readFileBytes(ownPath, LIMITS.yaml))) writeFileSync(ownPath, original);
         });
     });
     // After every operation, the Automation API runs the CLI three more times to fetch outputs and history. That takes

@@ -4,6 +4,7 @@ import { ANCHOR_TYPE, parseUrn } from "../../provider/engine/engine-names";
 import { PortcullisError } from "../../provider/shared/errors";
 import { joinNames } from "../../provider/shared/text/join-names";
 import type { RunPulumi } from "./pulumi-command";
+import { tryParseJson } from "../../provider/shared/json";
 
 const resourceSchema = z.object({
     urn: z.string(),
@@ -19,7 +20,7 @@ const exportSchema = z.object({ deployment: z.object({ resources: z.array(resour
  * delete all that no protected resource depends on.
  */
 export async function liftDefaultProtection(runPulumi: RunPulumi): Promise<void> {
-    const { resources } = exportSchema.parse(JSON.parse(await runPulumi(["stack", "export"]))).deployment;
+    const { resources } = exportSchema.parse(tryParseJson(await runPulumi(["stack", "export"]))).deployment;
     const guarded = (resources ?? []).filter(({ protect }) => protect === true);
     const owners = guarded
         .filter(({ type, inputs }) => type !== ANCHOR_TYPE || inputs?.isDefault !== true)

@@ -3,8 +3,8 @@ import { dirname, resolve } from "node:path";
 import { isPair, isSeq, Scalar, visit } from "yaml";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileText } from "../../provider/shared/input/file-text";
-import { InputRefused, LIMITS, getLineNumber } from "../../provider/shared/input/limits";
-import { parseYamlDocument, yamlDocumentToValue } from "../../provider/shared/input/yaml";
+import { InputRefused, LIMITS } from "../../provider/shared/input/limits";
+import { getLineNumber, parseYamlDocument, yamlDocumentToValue } from "../../provider/shared/input/yaml";
 import type { Fleet } from "./fleet";
 import { parseFleet } from "./schema";
 

@@ -5,7 +5,6 @@
 import { resolve } from "node:path";
 import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
-import { LIMITS, tooManyError } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
 import {
     expandPlaceholders,
@@ -72,8 +71,7 @@ const valueSchema = z.union([scalarSchema, objectValueSchema], {
 type ParsedValue = z.output<typeof valueSchema>;
 type Path = readonly (string | number)[];
 
-/** `size` counts the values. */
-type ParsedStructure = FleetStructure<ParsedValue> & { readonly size: number };
+type ParsedStructure = FleetStructure<ParsedValue>;
 
 /** Parses a literal or a reference. Rejects a literal below a secret-looking key, unless it is inside `{ plain }`. */
 function parseValue(input: unknown, path: Path, context: z.RefinementCtx, isPlain = false): ParsedValue {
@@ -97,9 +95,7 @@ function parseValue(input: unknown, path: Path, context: z.RefinementCtx, isPlai
 /** Parses a value of `config`. Inside a list or a map, numbers and booleans keep their types. */
 function parseSetting(input: unknown, key: string, context: z.RefinementCtx): ParsedValue | ParsedStructure {
     const secrets: ParsedStructure["secrets"][number][] = [];
-    let size = 0;
     const toLiteral = (value: unknown, path: Path, isPlain: boolean): FleetLiteral => {
-        size += 1;
         if (Array.isArray(value))
             return value.map((item, index) => toLiteral(item, [...path, index], isPlain));
         if (typeof value === "object" && value !== null) {
@@ -117,7 +113,7 @@ function parseSetting(input: unknown, key: string, context: z.RefinementCtx): Pa
         return "";
     };
     const literal = toLiteral(input, [], false);
-    return typeof literal === "object" ? { literal, secrets, size } : (secrets[0]?.source ?? String(literal));
+    return typeof literal === "object" ? { literal, secrets } : (secrets[0]?.source ?? String(literal));
 }
 
 /** Builds the schema of an integer, which may be a string of digits: a fleet file's scalars are read as strings. */
@@ -242,14 +238,6 @@ export function parseFleet(input: unknown, folder: string, descriptionName = "th
     if (!parsed.success) throw invalidFleetError(descriptionName, parsed.error.issues);
     const { source, defaults, accounts, ...rest } = parsed.data;
     const { workDir, program } = source;
-    const defaultCount = [...Object.values(defaults.config), ...Object.values(defaults.environment)].reduce(
-        (count, value) => count + (isStructure(value) ? value.size : 1),
-        0,
-    );
-    if (accounts.length * defaultCount > LIMITS.yaml.values) {
-        const itemName = "values once each account has the defaults";
-        throw tooManyError(descriptionName, LIMITS.yaml.values, itemName, LIMITS.yaml);
-    }
     return {
         ...rest,
         source: {

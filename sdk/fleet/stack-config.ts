@@ -11,6 +11,7 @@ import { parseYamlDocument, yamlDocumentToValue } from "../../provider/shared/in
 import type { FleetStructure } from "./fleet";
 import type { RunPulumi } from "./pulumi-command";
 import type { ResolvedAccount, ResolvedValue } from "./values";
+import { tryParseJson } from "../../provider/shared/json";
 
 /** The fields of a stack file that name its encryption key. With Pulumi Cloud's own encryption, it has none. */
 const keySchema = z
@@ -101,7 +102,7 @@ export async function writeRunConfig(path: string, run: RunConfig): Promise<void
     for (const node of hasOtherKey ? findCiphertexts(config) : []) {
         write({ ...own.key, config: { [SCRATCH_KEY]: { secure: node } } });
         const json = await runPulumi(["config", "get", SCRATCH_KEY, "--json", "--config-file", path]);
-        ownSecrets.set(node, z.object({ value: z.string() }).parse(JSON.parse(json)).value);
+        ownSecrets.set(node, z.object({ value: z.string() }).parse(tryParseJson(json)).value);
     }
     write(stateKey);
     for (const [node, secret] of ownSecrets) node.value = await encrypt(secret);
@@ -125,7 +126,7 @@ function toStructure({ value, secret }: ResolvedValue): FleetStructure<string> {
 
 /** Returns the key that encrypts the state. With any other in the stack file, Pulumi would re-encrypt the state. */
 async function readStateKey({ runPulumi, own, secretsProvider: wanted, warn }: RunConfig): Promise<StackKey> {
-    const { deployment } = exportSchema.parse(JSON.parse(await runPulumi(["stack", "export"])));
+    const { deployment } = exportSchema.parse(tryParseJson(await runPulumi(["stack", "export"])));
     const provider = deployment?.secrets_providers;
     if (!provider) return wanted?.includes("://") === true ? { secretsprovider: wanted } : own.key;
     const { url = "", encryptedkey, salt } = provider.state ?? {};
@@ -148,7 +149,7 @@ async function listRemoteConfig(runPulumi: RunPulumi): Promise<readonly string[]
         if (String(error).includes("does not support environments")) return "[]";
         throw error;
     });
-    const names = z.array(z.string()).parse(JSON.parse(json));
+    const names = z.array(z.string()).parse(tryParseJson(json));
     return names.length > 0 ? names : undefined;
 }
 

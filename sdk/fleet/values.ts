@@ -2,9 +2,10 @@
 import { PortcullisError } from "../../provider/shared/errors";
 import { mapValues, type FleetAccount, type FleetStructure, type FleetValue } from "./fleet";
 import { formatPath } from "./schema";
-import { readFileBytes, decodeBytes } from "../../provider/shared/input/file-text";
-import { InputRefused } from "../../provider/shared/input/limits";
+import { readFileBytes } from "../../provider/shared/input/file-text";
+import { InputRefused, LIMITS } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
+import { decodeText } from "../../provider/shared/input/encoding";
 
 export interface ResolvedValue {
     readonly value: string;
@@ -84,7 +85,10 @@ export function resolveValue(
     }
     try {
         // Strip only the final line break: the others are part of the secret.
-        const text = decodeBytes(readFileBytes(file)).replace(/\r?\n$/, "");
+        const text = decodeText(readFileBytes(file, LIMITS.settings), `The file ${file}`).replace(
+            /\r?\n$/,
+            "",
+        );
         return text === "" ? `The file ${file} is empty.` : { value: text, secret: true };
     } catch (error) {
         return error instanceof InputRefused ? error.problem : `The file ${file} cannot be read.`;

@@ -1,8 +1,6 @@
 /** Reads the AWS roles and the issue time from a SAML response. It verifies nothing: AWS STS does that. */
 import { parse } from "node-html-parser";
-import { decodeBytes } from "../../../provider/shared/input/encoding";
-import { LIMITS } from "../../../provider/shared/input/limits";
-import { findXmlLimitError } from "../../../provider/shared/input/xml";
+import { MAX_TAGS } from "../../../provider/shared/input/limits";
 import { SignInFailed } from "../sign-in/failure";
 
 export interface Assertion {
@@ -18,10 +16,13 @@ const ROLE_ATTRIBUTE = "https://aws.amazon.com/SAML/Attributes/Role";
 
 /** Parses a base64-encoded SAML response. */
 export function parseAssertion(response: string): Assertion {
-    const xml = decodeBytes(Buffer.from(response, "base64"));
-    const limitError = findXmlLimitError(xml, "The identity provider's SAML response", LIMITS.samlResponse);
-    if (limitError !== undefined)
-        throw new SignInFailed("answer", limitError.problem, LIMITS.samlResponse.remedy);
+    const xml = Buffer.from(response, "base64").toString();
+    if (xml.split("<").length > MAX_TAGS)
+        throw new SignInFailed(
+            "answer",
+            `The identity provider's SAML response has more than ${MAX_TAGS} tags.`,
+            "Ask the identity provider's administrator to send fewer roles and attributes.",
+        );
     const document = parse(xml);
     // Each identity provider picks different namespace prefixes, so match on local names.
     const elements = document.querySelectorAll("*");

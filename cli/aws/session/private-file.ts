@@ -21,8 +21,6 @@ import { SignInFailed } from "../sign-in/failure";
 // Windows lacks these two flags. It also lacks Unix owners and modes, but its home folders are private by default.
 const { O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants as Partial<typeof constants>;
 
-/** Far above the few kilobytes that a session needs. */
-const MAX_BYTES = 1024 * 1024;
 const RENAME_TRIES = 40;
 const RENAME_PAUSE_MS = 25;
 
@@ -36,9 +34,7 @@ export function readPrivateFile(path: string): string | undefined {
     if (descriptor === undefined) return undefined;
     try {
         // The project's shared file helpers are not used: they load slowly, and AWS tools may run this per request.
-        const { size } = fstatSync(descriptor);
-        if (size > MAX_BYTES) refusePath(path, "is larger than 1 MiB");
-        const bytes = Buffer.alloc(size);
+        const bytes = Buffer.alloc(fstatSync(descriptor).size);
         return bytes.toString("utf8", 0, readSync(descriptor, bytes));
     } finally {
         closeSync(descriptor);

@@ -35,7 +35,6 @@ export interface StsCallOptions {
 /** The timeout of one attempt. All attempts together must end before the calling AWS tool times out. */
 const TIMEOUT_MS = 10_000;
 const RETRY_PAUSES_MS = [250, 1_000];
-const MAX_RESPONSE_BYTES = 1_048_576;
 
 /** Returns the credentials, and the time of the response by STS's clock (`serviceTime`). */
 export async function assumeRole(
@@ -83,7 +82,6 @@ async function postWithRetries(
                 agent,
                 signal,
                 timeoutMs: TIMEOUT_MS,
-                maxResponseBytes: MAX_RESPONSE_BYTES,
             });
             if (pauseMs === undefined || !isRetryable(response)) return response;
         } catch (error) {

@@ -6,11 +6,10 @@ import { TransportFailure } from "../../../provider/shared/https/failure";
 import { SignInFailed } from "./failure";
 import { parsePage, type Form, type Page } from "./forms/page";
 import { throwIfOutage, unreachableError } from "./unreachable";
+import { MAX_TAGS } from "../../../provider/shared/input/limits";
 
-/** Limits per request. Sign-in pages are small, and a slower identity provider counts as down. */
-const LIMITS = { timeoutMs: 30_000, maxResponseBytes: 4 * 1024 * 1024 };
-/** The most HTML tags in a page. Deeply nested tags can block the parser for minutes, and parsing cannot be aborted. */
-const MAX_TAGS = 5_000;
+/** The time for each request. A slower identity provider counts as down. */
+const TIMEOUT_MS = 30_000;
 /** The most redirects in one sign-in. More indicate a loop. */
 const MAX_REDIRECTS = 30;
 
@@ -122,7 +121,7 @@ export class Browser {
                 body,
                 agent: createAgent(address, this.#network),
                 signal: this.#signal,
-                ...LIMITS,
+                timeoutMs: TIMEOUT_MS,
                 headers: {
                     Accept: type === "application/json" ? type : "text/html",
                     ...(type !== undefined && { "Content-Type": type }),

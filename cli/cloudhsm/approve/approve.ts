@@ -3,7 +3,7 @@
  * challenge for approvers). With `--watch`, it instead watches a folder or bucket for tokens.
  */
 import { looksLikeManifest } from "../../../provider/cloudhsm/manifest/manifest";
-import { checkJson } from "../../../provider/shared/input/json";
+import { parseJson } from "../../../provider/shared/input/json";
 import { describeFile, readText, invalidFlagError } from "../../shared/files";
 import type { ApproveFlags } from "./flags";
 import { approveManifest } from "./manifest";
@@ -23,7 +23,7 @@ export async function runApprove(file: string | undefined, flags: ApproveFlags):
     }
     const path = file ?? "";
     const text = await readText(path, "the argument");
-    checkJson(text, describeFile(path, "the argument"));
+    parseJson(text, describeFile(path, "the argument"));
     if (looksLikeManifest(text)) await approveManifest(path, text, flags);
     else await approveToken(path, text, flags);
 }

@@ -61,7 +61,7 @@ export async function loadApproverKey(
     flags: ApproveFlags,
     { policy }: SigningContext,
 ): Promise<{ readonly signer: Signer; readonly approver: string }> {
-    const keyText = flags.key === undefined ? "" : await readText(flags.key, "--key");
+    const keyText = flags.key === undefined ? "" : await readText(flags.key, "--key", LIMITS.pem);
     if (keyText.includes("BEGIN OPENSSH PRIVATE KEY")) {
         const remedy =
             "Approve a manifest with --ssh-key, and a token with the key that is registered with the HSMs.";

@@ -167,7 +167,7 @@ async function updateTokenFile(
         return;
     }
     const applyChange = (text = "") => ({ text: change(text), write: [], remove: [], result: undefined });
-    await changeFile(path, CLOCK, applyChange, anyEncodingFormat(LIMITS.small));
+    await changeFile(path, CLOCK, applyChange, anyEncodingFormat(LIMITS.settings));
 }
 
 /** Returns `--username`. Requiring it keeps a user who forgot `--manifest` from signing a bare token. */

@@ -9,9 +9,9 @@ import { explainAccess, type AccountSnapshot } from "../explain/explain";
 import { applyPreview } from "../explain/planned-account";
 import { checkStateAccount, readAccount, verifySameAccount } from "../explain/read-account";
 import { LOG_READER_USER_AGENT, readCallLog } from "../explain/read-calls";
-import { parsePreview, PREVIEW_LIMIT, type PreviewStep } from "../explain/read-preview";
+import { parsePreview, type PreviewStep } from "../explain/read-preview";
 import { explainRecentCalls } from "../explain/recent-calls";
-import { readState, type StateAccess } from "../explain/read-state";
+import { isOutscaleResource, readState, type StateAccess } from "../explain/read-state";
 import type { AccessReport, AccountName } from "../explain/report";
 import { LIMITS } from "../../../provider/shared/input/limits";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
@@ -96,7 +96,7 @@ function refuseConflictingFlags({ state, preview, provider }: ExplainFlags): voi
 
 interface LoadedState extends StateAccess {
     readonly resources: readonly ExportedResource[];
-    /** The outputs of all its resources. */
+    /** The outputs of its OUTSCALE resources. */
     readonly outputs: readonly object[];
     readonly account: AccountName;
 }
@@ -114,7 +114,7 @@ async function loadState(path: string): Promise<LoadedState> {
     return {
         ...readState(state, file),
         resources: state.resources,
-        outputs: state.resources.map(({ outputs }) => outputs),
+        outputs: state.resources.filter(isOutscaleResource).map(({ outputs }) => outputs),
         account: { ...readAccountName(state.resources), keySource: null },
     };
 }
@@ -144,7 +144,7 @@ async function loadAccount(flags: ExplainFlags, state: LoadedState | undefined):
 }
 
 async function loadPreview(path: string, provider: string | undefined): Promise<readonly PreviewStep[]> {
-    const text = await readText(path, "--preview", PREVIEW_LIMIT);
+    const text = await readText(path, "--preview", LIMITS.state);
     return parsePreview(text, describeFile(path, "--preview"), provider);
 }
 

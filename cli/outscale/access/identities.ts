@@ -35,7 +35,8 @@ export async function readIdentities(
 
 async function readIdentityFlag(text: string): Promise<ProtectedIdentity> {
     const { name, certificate, ip } = parseFlagFields(text);
-    const certificatePem = certificate === undefined ? undefined : await readText(certificate, "--identity");
+    const certificatePem =
+        certificate === undefined ? undefined : await readText(certificate, "--identity", LIMITS.pem);
     return parseIdentity({ name, sourceIp: ip, certificatePem }, "--identity", `"${name ?? text}"`);
 }
 
@@ -78,7 +79,7 @@ async function readIdentitiesFile(file: string): Promise<readonly ProtectedIdent
             }
             // A relative path is resolved against the identities file's directory, unless that file is stdin ("-").
             const path = file === "-" ? certificateFile : resolve(dirname(file), certificateFile);
-            fields.certificatePem = await readText(path, "--identities");
+            fields.certificatePem = await readText(path, "--identities", LIMITS.pem);
         }
         identities.push(parseIdentity(fields, "--identities", `"${fields.name}"`));
     }
@@ -97,7 +98,7 @@ function parseIdentity(fields: object, flag: string, label: string): ProtectedId
 /** Reads the CA certificates from files, each of which may contain several. */
 export async function readAuthorities(files: readonly string[]): Promise<readonly string[]> {
     const pendingReads = files.map(async (file) => {
-        const text = await readText(file, "--authority");
+        const text = await readText(file, "--authority", LIMITS.pem);
         try {
             return readBundle(text);
         } catch (error) {

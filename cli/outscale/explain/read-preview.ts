@@ -3,19 +3,11 @@ import { z } from "zod";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
 import { parseResourceName } from "../../../provider/engine/exported-state";
 import { parseJson } from "../../../provider/shared/input/json";
-import type { Limit } from "../../../provider/shared/input/limits";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { invalidFlagError } from "../../shared/files";
 
 const PREVIEW_REMEDY = "Use the output of `pulumi preview --json`, unchanged.";
-
-export const PREVIEW_LIMIT: Limit = {
-    kind: "the JSON of a preview",
-    bytes: 24 * 1024 * 1024,
-    values: 500_000,
-    remedy: "Leave out --show-sames, or preview only the account's resources with --target.",
-};
 
 const propertiesSchema = z.record(z.string(), z.unknown()).default({});
 const resourceSchema = z.object({
@@ -73,7 +65,7 @@ export interface PreviewStep {
  * @throws PortcullisError `InvalidInput` if the text is no preview, or one that failed
  */
 export function parsePreview(text: string, subject: string, provider?: string): readonly PreviewStep[] {
-    const json = parseJson(text, subject, { limit: PREVIEW_LIMIT, hideKeys: true, remedy: PREVIEW_REMEDY });
+    const json = parseJson(text, subject, { hideKeys: true, remedy: PREVIEW_REMEDY });
     const preview = previewSchema.safeParse(json).data;
     const error = preview?.diagnostics.find(({ severity }) => severity === "error");
     if (error !== undefined) {

@@ -70,7 +70,7 @@ export function readState(state: ExportedState, file: string): StateAccess {
     };
 }
 
-function isOutscaleResource({ type }: ExportedResource): boolean {
+export function isOutscaleResource({ type }: ExportedResource): boolean {
     // `toEngineTypes` returns both spellings of a type in a state: the dynamic provider's and the plugin's.
     return toEngineTypes("outscale:").some((prefix) => type.startsWith(prefix));
 }

@@ -26,6 +26,7 @@ import { decodeCertificates } from "../../../provider/pki/x509/file-formats";
 import { findLowest } from "../../../provider/pki/x509/issuance";
 import { checkDraft } from "./check-draft";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 export interface CsrFlags extends KeyFlags, SigningFlags {
     readonly csr: string;
@@ -49,8 +50,8 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
             "Remove the flag.",
         );
     }
-    const csrPem = await readText(flags.csr, "--csr");
-    const authorities = decodeCertificates(await readText(flags.ca, "--ca"), "--ca");
+    const csrPem = await readText(flags.csr, "--csr", LIMITS.pem);
+    const authorities = decodeCertificates(await readText(flags.ca, "--ca", LIMITS.pem), "--ca");
     const options: CsrSigningOptions = {
         tier: flags.tier,
         csrPem,

@@ -5,10 +5,11 @@ import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate"
 import { invalidFlagError, readText } from "../../shared/files";
 import { openSigner, type KeyFlags } from "../signing/signing-key";
 import type { Signer } from "./create-certificate";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 /** Reads a PEM, DER or PKCS#7 file, and returns its certificate as PEM. Of a chain, it returns the lowest one. */
 export async function readCertificate(path: string, flag: string): Promise<string> {
-    return findLowest(decodeCertificates(await readText(path, flag), flag), flag);
+    return findLowest(decodeCertificates(await readText(path, flag, LIMITS.pem), flag), flag);
 }
 
 /** Opens the signing key, and checks that it matches the issuer's certificate. */

@@ -7,6 +7,7 @@ import { LIST_LABEL, type RevocationList } from "../../../provider/pki/x509/revo
 import { writeDurably } from "../../../provider/shared/files/new-file";
 import { errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError, readText } from "../../shared/files";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 /** Returns undefined if the file does not exist. */
 export async function readListFile(path: string): Promise<string | undefined> {
@@ -16,7 +17,7 @@ export async function readListFile(path: string): Promise<string | undefined> {
             "--out must be a file, because the next CRL takes its revocations from that file.",
             "Give a path.",
         );
-    if (existsSync(path)) return readText(path, "--out");
+    if (existsSync(path)) return readText(path, "--out", LIMITS.pem);
     const isBrokenLink = await lstat(path).then(
         () => true,
         () => false,

@@ -20,6 +20,7 @@ import { openPkcs11Signer } from "./pkcs11";
 import { ask } from "../../shared/terminal/questions";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
 import { withNamedCurve } from "../../../provider/pki/x509/key-encoding";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 export interface KeyFlags {
     readonly key?: string;
@@ -50,7 +51,7 @@ export async function openSigner(flags: KeyFlags, allowUnencrypted = false): Pro
     const tokenSigner = openTokenIfSelected(flags);
     if (tokenSigner !== undefined) return tokenSigner;
     const { key = "" } = flags;
-    const text = await readText(key, "--key");
+    const text = await readText(key, "--key", LIMITS.pem);
     if (allowUnencrypted && !/-----BEGIN (?!OPENSSH)(?:[A-Z]+ )?PRIVATE KEY-----/.test(text)) {
         // The pattern also matches encrypted keys, so the remedy tells the user that there is no need to decrypt.
         throw invalidFlagError(

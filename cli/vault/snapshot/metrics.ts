@@ -61,7 +61,6 @@ export function buildMetricsUrl(
 
 /** Timeout for the entire push, so that metrics never hold up a job. */
 const TIMEOUT_MS = 10_000;
-const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 /** Sends the metrics. Never rejects: returns the reason for a failure, or undefined on success. */
 export async function pushMetrics(
@@ -77,7 +76,6 @@ export async function pushMetrics(
             body: text,
             agent: createAgent(url),
             timeoutMs,
-            maxResponseBytes: MAX_RESPONSE_BYTES,
         });
         // A redirect counts as a failure and is not followed: metrics go only to the configured address.
         if (status >= 200 && status <= 299) return undefined;

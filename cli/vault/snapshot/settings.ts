@@ -11,6 +11,7 @@ import type { SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
 import { readFileText } from "../../../provider/shared/input/file-text";
 import { readSettingCertificates } from "../../../provider/pki/setting-certificates";
+import { LIMITS, type Limit } from "../../../provider/shared/input/limits";
 
 export interface BucketFlags {
     readonly bucket: string;
@@ -120,9 +121,8 @@ export function readVaultTarget(flags: VaultFlags, environment: Environment): Va
         ...(caFile !== undefined && {
             caCertificatePem: readSettingCertificates(
                 "VAULT_CACERT",
-                readFlagFile(caFile, "VAULT_CACERT"),
+                readFlagFile(caFile, "VAULT_CACERT", LIMITS.pem),
                 "trusted",
-                caFile,
             ),
         }),
     };
@@ -229,9 +229,9 @@ function readSecretFile(path: string, flag: string): string {
 }
 
 /** Reads the file that a flag names. @throws PortcullisError `InvalidConfiguration` */
-export function readFlagFile(path: string, flag: string): string {
+export function readFlagFile(path: string, flag: string, limit?: Limit): string {
     try {
-        return readFileText(path);
+        return readFileText(path, limit);
     } catch (error) {
         throw invalidSettingError(
             flag,

@@ -20,6 +20,7 @@ import type { Allowance } from "../../shared/access/gains";
 import { readLifetime, readList, readText } from "../../shared/access/unchecked-arguments";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import { withoutByteOrderMark } from "../../../provider/shared/json";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
 const IGNORED_WHILE_ADOPTING = [
@@ -90,7 +91,9 @@ function createInlinePolicies(
     return Object.entries(inlinePolicies).map(([policyName, document]) => {
         const policy = pulumi
             .output(document)
-            .apply((resolved) => (typeof resolved === "string" ? resolved : JSON.stringify(resolved)));
+            .apply((resolved) =>
+                typeof resolved === "string" ? withoutByteOrderMark(resolved) : JSON.stringify(resolved),
+            );
         const suffix = `${roleName}-${policyName}-policy`;
         const args = { name: policyName, role: nameInput, policy };
         return order.declare(

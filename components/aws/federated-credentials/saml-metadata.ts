@@ -1,8 +1,6 @@
 /** Validates a SAML identity provider's metadata for IAM, and adds the previous keys during a key rotation. */
 import { createHash, X509Certificate } from "node:crypto";
 import { DOMParser, onWarningStopParsing, XMLSerializer, type Document, type Element } from "@xmldom/xmldom";
-import { LIMITS } from "../../../provider/shared/input/limits";
-import { findXmlLimitError } from "../../../provider/shared/input/xml";
 
 const METADATA_NS = "urn:oasis:names:tc:SAML:2.0:metadata";
 const SIGNATURE_NS = "http://www.w3.org/2000/09/xmldsig#";
@@ -120,8 +118,6 @@ function parseMetadata(text: string): Metadata | string {
     if (/^\uFFFD{2}|\0/.test(text)) {
         return "The metadata is encoded in UTF-16, the default of Windows PowerShell. Save it in UTF-8, for example with `Out-File -Encoding utf8`.";
     }
-    const limitError = findXmlLimitError(text, "It", LIMITS.samlMetadata);
-    if (limitError !== undefined) return limitError.message;
     const document = parseXml(cleanMetadata(text));
     const root = document?.documentElement;
     if (document === undefined || !root) {

@@ -30,6 +30,7 @@ import { findClaimProblem, toClaimName } from "./claims";
 import { buildGuardPolicy } from "./policies";
 import { findFormerMetadataProblem, findMetadataProblem } from "./saml-metadata";
 import { CLAIM_MAPS, estimateTrustLengths, listKnownTexts } from "./trust";
+import { findJsonProblem } from "../../../provider/shared/input/json";
 
 export type FederationSettings = Settings<FederatedCredentialsArgs, typeof createFederationSchema>;
 export type RoleSettings = FederationSettings["roles"][string];
@@ -139,6 +140,10 @@ const roleSchema = schemaFor<FederatedRoleArgs>()
             const count = Object.keys(ifKnown(role, "managedPolicies") ?? {}).length;
             const tooMany = `The role has ${count} managed policies, and IAM allows at most ${LIMITS.managedPolicies}. Combine some of them.`;
             if (count > LIMITS.managedPolicies) refuse("managedPolicies", tooMany);
+            for (const [name, policy] of knownEntries(role.inlinePolicies)) {
+                const problem = typeof policy === "string" && findJsonProblem(policy, `The policy "${name}"`);
+                if (problem) refuse("inlinePolicies", problem);
+            }
             // IAM does not count white space.
             const { length } = knownEntries(role.inlinePolicies)
                 .filter(([, policy]) => isComplete(policy))

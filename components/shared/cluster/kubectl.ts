@@ -9,6 +9,7 @@ import { getSystemCode } from "../../../provider/shared/error-code";
 import { isObject } from "../arguments/type-guards";
 import { BUNDLE_LABEL, CERTIFICATE_ANNOTATION, type LiveObject } from "./conflicts";
 import { resolveProgram } from "../../../provider/shared/files/find-program";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 export interface Connection {
     /** A kubeconfig's text, or its paths. If it is empty, kubectl finds one as the provider does. */
@@ -19,7 +20,7 @@ export interface Connection {
 
 export type Listing = { readonly objects: readonly LiveObject[] } | { readonly problem: string };
 
-const EXEC_LIMITS = { timeout: 30_000, maxBuffer: 64 * 1024 * 1024 };
+const EXEC_LIMITS = { timeout: 30_000, maxBuffer: LIMITS.response.bytes };
 const escapeKey = (key: string): string => key.replaceAll(".", "\\.");
 /** Only these fields reach this process, so no Secret's data does. */
 const FIELDS = [

@@ -5,9 +5,9 @@ import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { getSystemCode } from "../../../provider/shared/error-code";
 import { expandHome } from "../../../provider/shared/files/location";
-import { decodeText } from "../../../provider/shared/input/encoding";
+import { decodeLeniently } from "../../../provider/shared/input/encoding";
 import { readFileBytes } from "../../../provider/shared/input/file-text";
-import { InputRefused } from "../../../provider/shared/input/limits";
+import { InputRefused, LIMITS } from "../../../provider/shared/input/limits";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import { NEXT_SUFFIX } from "../../../provider/vault/initialization/administrators";
 import { locatePage } from "../../../provider/shared/manual";
@@ -138,8 +138,8 @@ function readPublicFile(path: string, failures: CheckFailure[]): PublicFile {
     };
     try {
         if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return { path, content: undefined };
-        const bytes = readFileBytes(path);
-        const text = decodeText(bytes);
+        const bytes = readFileBytes(path, LIMITS.pem);
+        const text = decodeLeniently(bytes);
         if (text.trim() === "") return refuse("The file is empty. Restore it, or make it again.");
         const isBinary = !text.includes("-----BEGIN") && /[^\s -~]/.test(text);
         // `cat` leaves the byte order mark of each further file in the middle.

@@ -11,6 +11,7 @@ import { parseRoots } from "../../pki/offline-authority/trust/declared-trust";
 import type { Guard } from "../../shared/guard";
 import { writeProviderFile, type ProviderSignIn } from "../initialized-vault";
 import { locate, toPortablePath, type Folder } from "./folder";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 export function buildSignIn(folder: Folder, roots: pulumi.Output<string>, guard: Guard): ProviderSignIn {
     const caCertFile = findRootsFile(folder) ?? writeRootsFile(folder, roots, guard);
@@ -35,7 +36,7 @@ export function assertCanSignIn(environment: Readonly<Record<string, string | un
     // This refuses files that are missing, or do not belong together.
     loadVaultAccess((key) => pulumi.runtime.getConfig(key), environment);
     for (const path of [certFile, keyFile])
-        if (!/^-----BEGIN /m.test(readFileBytes(path).toString()))
+        if (!/^-----BEGIN /m.test(readFileBytes(path, LIMITS.pem).toString()))
             rejectSetting(
                 path,
                 `The Vault provider cannot read ${path}.`,
@@ -62,7 +63,7 @@ function findRootsFile({ signed, trustedRoots }: Folder): string | undefined {
     const files = [signed.root, trustedRoots].filter(({ content }) => content !== undefined);
     const roots = files.flatMap(({ path, content = "" }) => parseRoots(content, path));
     return files.find(({ path }) => {
-        const text = readFileBytes(path).toString();
+        const text = readFileBytes(path, LIMITS.pem).toString();
         return toReadablePem(text) === text && roots.every((root) => tryReadBundle(text).includes(root));
     })?.path;
 }

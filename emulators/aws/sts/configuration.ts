@@ -39,7 +39,7 @@ export function loadConfiguration(account: StsAccount, path: string): void {
     }
     const { samlProviders, oidcProviders, roles } = parsed.data;
     for (const { arn, metadataFile } of samlProviders) {
-        const metadata = readFileText(resolve(dirname(path), metadataFile), LIMITS.samlMetadata);
+        const metadata = readFileText(resolve(dirname(path), metadataFile));
         account.putSamlProvider({ arn, metadata });
     }
     for (const provider of oidcProviders) account.putOidcProvider(provider);

@@ -1,12 +1,8 @@
 /** Parses and navigates XML. Rejects malformed input, and any DOCTYPE, so that no entities can be defined. */
 import { DOMParser, onWarningStopParsing, type Element, type Node } from "@xmldom/xmldom";
-import { LIMITS } from "../../../provider/shared/input/limits";
-import { findXmlLimitError } from "../../../provider/shared/input/xml";
 
-/** Returns the document's root element. Throws if the XML is malformed, too large or has a document type. */
+/** Returns the document's root element. Throws if the XML is malformed or has a document type. */
 export function parseXml(text: string): Element {
-    const limitError = findXmlLimitError(text, "The document", LIMITS.samlMetadata);
-    if (limitError !== undefined) throw limitError;
     const document = new DOMParser({ onError: onWarningStopParsing }).parseFromString(text, "text/xml");
     if (document.doctype !== null || document.documentElement === null) {
         throw new Error("The XML must not contain a DOCTYPE.");

@@ -12,6 +12,7 @@ import {
     cliStartError,
 } from "./errors";
 import { resolveProgram } from "../../shared/files/find-program";
+import { LIMITS } from "../../shared/input/limits";
 
 export interface Terminal {
     /** Types a line, and returns the plain-text output once it matches `until`. Throws on an exit or a timeout. */
@@ -24,9 +25,6 @@ export interface Terminal {
 
 /** How long the CLI gets to exit before SIGTERM, and then before SIGKILL. */
 const EXIT_GRACE_MS = 5_000;
-
-/** The output limit per command, in characters: about three times the length of a list of 1,000 users. */
-const MAX_OUTPUT_LENGTH = 1_000_000;
 
 /** The environment variables that the CLI inherits. None can hold a secret. */
 const INHERITED_VARIABLES = ["PATH", "HOME", "TMPDIR", "LANG", "LC_ALL", "LD_LIBRARY_PATH"];
@@ -70,7 +68,7 @@ export function openTerminal(
     let hasTyped = false;
     let wakeWaiter = (): void => undefined;
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
-        if (output.length < MAX_OUTPUT_LENGTH) output += text;
+        if (output.length < LIMITS.hsmOutput.bytes) output += text;
         else {
             failure = outputLimitError();
             child.kill("SIGKILL");

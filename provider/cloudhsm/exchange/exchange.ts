@@ -29,9 +29,6 @@ const TOKEN_NAME = /^token-([0-9a-f]{64})-([0-9a-f]{64})\.json$/;
 const APPROVAL_NAME = /^approval-([0-9a-f]{64})-([0-9a-f]{64})\.sig$/;
 const SIGNATURE_NAME = /^signature-([0-9a-f]{64})-([0-9a-f]{64})\.json$/;
 
-/** In characters; no SSH signature is longer. */
-const MAX_APPROVAL_LENGTH = 20_000;
-
 /** A CloudHSM quorum token: a challenge that approvers must sign before the HSM allows an operation. */
 export interface PostedToken {
     /** The digest of the manifest (the signed description of an operation) that the runner claims the token is for. */
@@ -95,8 +92,7 @@ export function openExchange(location: string): Exchange {
             const manifest = text === undefined ? undefined : tryParse(() => readManifest(text));
             return manifest !== undefined && manifestDigest(manifest) === digest ? manifest : undefined;
         },
-        approvals: (digest) =>
-            readAll(APPROVAL_NAME, digest, (text) => (text.length > MAX_APPROVAL_LENGTH ? undefined : text)),
+        approvals: (digest) => readAll(APPROVAL_NAME, digest, (text) => text),
         tokens: async () => {
             const names = (await files.names()).filter((name) => TOKEN_NAME.test(name));
             return parseSmallFiles(files.read, names, parsePostedToken);

@@ -4,7 +4,7 @@ import { openS3 } from "../../shared/bucket/s3";
 import type { ObjectStore } from "../../shared/bucket/store";
 import { StoreFailed, TextTooLong } from "../../shared/bucket/store-failed";
 import { MAX_PUT_ATTEMPTS, type SharedFiles } from "./shared-files";
-import { MAX_FILE_BYTES } from "./small-file";
+import { LIMITS } from "../../shared/input/limits";
 
 const ADDRESS = /^s3:\/\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:\/(.*))?$/;
 
@@ -29,13 +29,13 @@ export function openSharedBucket(address: string): SharedFiles {
         names: async () => {
             const objects = await (await getStore()).list(prefix);
             return objects
-                .filter(({ size }) => size <= MAX_FILE_BYTES)
+                .filter(({ size }) => size <= LIMITS.sharedFile.bytes)
                 .map(({ key }) => key.slice(prefix.length))
                 .filter((name) => !name.includes("/"));
         },
         read: async (name) => {
             const text = await readObject(await getStore(), `${prefix}${name}`);
-            return text === undefined || text.length > MAX_FILE_BYTES ? undefined : text;
+            return text === undefined || text.length > LIMITS.sharedFile.bytes ? undefined : text;
         },
         put: async (name, text) => {
             const key = `${prefix}${name}`;

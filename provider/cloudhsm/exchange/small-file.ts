@@ -1,12 +1,10 @@
 /** Reads small untrusted files, such as those from a pull request or a shared folder. */
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
-import { readOpenFile } from "../../shared/input/file-text";
-import { decodeText } from "../../shared/input/encoding";
+import { readStream } from "../../shared/input/file-text";
+import { decodeLines } from "../../shared/input/encoding";
 import { LIMITS } from "../../shared/input/limits";
 
-/** The size limit. Every valid CloudHSM approval file (manifest, token or signature) fits within it. */
-export const MAX_FILE_BYTES = 64 * 1024;
 /** How many files are open at once. An attacker may leave thousands of files, to exhaust file descriptors. */
 const BATCH_SIZE = 16;
 
@@ -17,7 +15,8 @@ export async function readSmallFile(path: string): Promise<string | undefined> {
     if (handle === undefined) return undefined;
     try {
         if (!(await handle.stat()).isFile()) return undefined;
-        return decodeText(readOpenFile(handle.fd, path, { ...LIMITS.small, bytes: MAX_FILE_BYTES }));
+        const stream = handle.createReadStream({ autoClose: false });
+        return decodeLines(await readStream(stream, path, LIMITS.sharedFile), path);
     } catch {
         return undefined;
     } finally {

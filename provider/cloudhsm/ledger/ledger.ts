@@ -55,9 +55,6 @@ const entrySchema = z.strictObject({
     previous: digestSchema,
 });
 
-/** In characters. An entry with 1,024 approvers is about half this long. */
-const MAX_LINE_LENGTH = 64 * 1024;
-
 export const EMPTY_LEDGER: Ledger = { entries: [], head: GENESIS };
 
 /** Parses a ledger, and throws `InvalidInput` if its hash chain is broken. */
@@ -81,7 +78,7 @@ export function readLedger(text: string): Ledger {
 }
 
 function parseEntry(line: string, lineNumber: number, expectedPrevious: string): LedgerEntry {
-    const parsed = entrySchema.safeParse(line.length > MAX_LINE_LENGTH ? undefined : tryParseJson(line));
+    const parsed = entrySchema.safeParse(tryParseJson(line));
     const isCanonical = parsed.success && canonicalJson(parsed.data) === line;
     if (!isCanonical)
         throw corruptLedgerError(`is invalid at line ${lineNumber}, which Portcullis did not write`);

@@ -3,7 +3,6 @@ import { createHash, type KeyObject } from "node:crypto";
 import { hasPlausibleTime, readApprovalData } from "./approval-data";
 import { isApproverKey, isSignedBy, getKeyId, parseQuorumKey } from "../quorum/approver-key";
 import type { Violation } from "../violations";
-import { decodeBytes } from "../../shared/input/encoding";
 import { looksLikeManifest } from "../manifest/manifest";
 import { isSameUser } from "../names";
 import type { QuorumService } from "../operation/operation";
@@ -66,7 +65,8 @@ export function findContradictions(
         problems.push(["digest", problem]);
     }
     // Approvers also sign manifests (descriptions of operations), directly or in SSH's SSHSIG format.
-    if (looksLikeManifest(decodeBytes(approvalData)) || approvalData.toString("latin1", 0, 6) === "SSHSIG") {
+    const texts = [approvalData.toString(), approvalData.toString("utf16le")];
+    if (texts.some(looksLikeManifest) || approvalData.toString("latin1", 0, 6) === "SSHSIG") {
         problems.push([
             "disguised-manifest",
             "The token's raw data is not a token: a signature would approve a manifest.",

@@ -34,20 +34,13 @@ export interface RegistrationToken {
     }[];
 }
 
-const base64Schema = z
-    .string()
-    .max(8192)
-    .regex(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/)
-    .transform((text) => Buffer.from(text, "base64"));
+const base64Schema = z.base64().transform((text) => Buffer.from(text, "base64"));
 
 // The schemas are loose, so that fields added by newer CLI versions are allowed.
 const serviceTokenSchema = z.looseObject({
     approval_data: base64Schema,
     token: base64Schema,
-    signatures: z
-        .array(z.looseObject({ username: usernameSchema, signature: base64Schema }))
-        .max(64)
-        .default([]),
+    signatures: z.array(z.looseObject({ username: usernameSchema, signature: base64Schema })).default([]),
     service: z.string().nullish(),
 });
 const registrationPartSchema = z.looseObject({

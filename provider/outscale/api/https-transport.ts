@@ -8,8 +8,6 @@ import type { Transport, TransportTls } from "./transport";
 
 /** Shorter than a server's idle timeout, so that a request rarely reuses a connection that the server is closing. */
 const IDLE_TIMEOUT_MS = 4_000;
-/** Far more than any real response of the API. A larger response is rejected. */
-const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** Closing is optional: idle connections do not keep the process alive. */
 export interface HttpsTransport extends Transport {
@@ -34,7 +32,6 @@ export function createHttpsTransport(): HttpsTransport {
                 body,
                 timeoutMs,
                 agent,
-                maxResponseBytes: MAX_RESPONSE_BYTES,
             });
         },
         close: () => {

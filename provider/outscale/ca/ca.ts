@@ -21,6 +21,7 @@ import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
 import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
 import { locatePage } from "../../shared/manual";
+import { LIMITS } from "../../shared/input/limits";
 
 const schema = z.object({
     caPem: pemSchema,
@@ -164,7 +165,7 @@ async function parseImportId(text: string): Promise<CreateResult<CaState>> {
             remedy: `Add the certificate's file to the id: ${id}=ca.pem.`,
         });
     }
-    const content = await readFileTextAsync(expandHome(path)).catch((error: unknown) => {
+    const content = await readFileTextAsync(expandHome(path), LIMITS.pem).catch((error: unknown) => {
         throw importError(`The file ${path} cannot be read (${errorCode(error)}).`);
     });
     const caPem = pemSchema.safeParse(content);

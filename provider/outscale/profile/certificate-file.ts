@@ -2,13 +2,11 @@
  * Builds and checks the one file that holds a profile's client certificate and private key, because some OUTSCALE
  * clients do not accept two files. It is a `Companion`: written next to the profile file, and deleted with the profile.
  */
-import { detectOtherFormat } from "../../pki/x509/other-formats";
 import { readFileBytesAsync } from "../../shared/input/file-text";
 import { locateCompanion } from "../../shared/files/companions";
 import { expandHome, type FileLocation } from "../../shared/files/location";
 import type { Companion } from "../../shared/files/store";
-import { decodeText, detectUtf16 } from "../../shared/input/encoding";
-import { InputRefused } from "../../shared/input/limits";
+import { InputRefused, LIMITS } from "../../shared/input/limits";
 
 export function buildCertificateFile(
     profileFile: FileLocation,
@@ -29,14 +27,9 @@ export function locateCertificateFile(
 /** Returns a message if the user's certificate file is not PEM in UTF-8. A missing file is not reported. */
 export async function findCertificateFileProblem(file: string): Promise<string | undefined> {
     const path = expandHome(file);
-    const readResult = await readFileBytesAsync(path).catch((error: unknown) => error);
+    const readResult = await readFileBytesAsync(path, LIMITS.pem).catch((error: unknown) => error);
     if (!Buffer.isBuffer(readResult))
         return readResult instanceof InputRefused ? readResult.message : undefined;
-    if (detectUtf16(readResult) !== undefined)
-        return `The file ${path} is in UTF-16, as PowerShell writes it. Save it in UTF-8.`;
-    const text = decodeText(readResult);
-    const wrongFormat = text.includes("-----BEGIN CERTIFICATE-----\n")
-        ? undefined
-        : detectOtherFormat(text, "certificate", path);
-    return wrongFormat && `${path} contains no PEM certificate. ${wrongFormat.problem} ${wrongFormat.remedy}`;
+    if (/-----BEGIN CERTIFICATE-----\r?\n/.test(readResult.toString())) return undefined;
+    return `${path} contains no PEM certificate in UTF-8, the only form that OUTSCALE's clients read. Convert DER, PKCS#7 and PKCS#12 with openssl. Save what Windows PowerShell wrote as UTF-8.`;
 }

@@ -1,7 +1,7 @@
 /** Edits one profile in the JSON text of an OUTSCALE profile file, and preserves every other byte. */
 import { parseTree, type Node } from "jsonc-parser";
 import { fileNotWrittenError } from "../../shared/files/errors";
-import { checkJson } from "../../shared/input/json";
+import { parseJson } from "../../shared/input/json";
 import { InputRefused } from "../../shared/input/limits";
 
 /** A parsed profile file, with the position of one profile in it. */
@@ -119,7 +119,7 @@ const FORMAT_REMEDY =
 function parseRootObject(text: string, name: string, path: string): Node {
     try {
         // Only a duplicate of this profile is an error. Other duplicate keys are left as they are.
-        checkJson(text, path, {
+        parseJson(text, path, {
             remedy: FORMAT_REMEDY,
             mayRepeat: (keys) => keys.length > 1 || keys[0] !== name,
         });

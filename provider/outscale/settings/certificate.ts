@@ -1,23 +1,18 @@
 /** Loads and validates the client certificate and the endpoint's CA certificates that the OUTSCALE settings name. */
 import { createPrivateKey, X509Certificate, type KeyObject } from "node:crypto";
 import { isTokenUri, TOKEN_KEY_PROBLEM, TOKEN_KEY_REMEDY } from "../../pki/x509/keys";
-import { detectOtherFormat } from "../../pki/x509/other-formats";
-import { decodeBytes } from "../../shared/input/file-text";
-import { resolveSettingPath, readSettingFile } from "../../shared/settings/files";
+import { decodeLeniently } from "../../shared/input/encoding";
+import { readSettingFile } from "../../shared/settings/files";
 import { rejectSetting } from "../../shared/settings/reject";
 import type { NamedSetting } from "../../shared/settings/sources";
 import type { ClientCertificate } from "../api/identity";
 import type { Layer, PemSetting } from "./layers";
 import type { SettingSources } from "./settings";
 import { readSettingCertificates } from "../../pki/setting-certificates";
+import { LIMITS } from "../../shared/input/limits";
 
 const PRIVATE_KEY_BLOCK =
     /-----BEGIN (?:[A-Z]+ )*PRIVATE KEY-----[\s\S]*?-----END (?:[A-Z]+ )*PRIVATE KEY-----/;
-
-/** A setting's PEM text, with the path of its file if it came from one. */
-interface PemText extends NamedSetting {
-    readonly file?: string;
-}
 
 /** Checks whether a layer (one source of settings) specifies a client certificate or its private key. */
 export function hasCertificateSetting({ certificate, privateKey }: Layer): boolean {
@@ -29,12 +24,7 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
     for (const { file, base64 } of [layer.privateKey, layer.certificate]) refuseTokenUri(file ?? base64);
     const certificate = readPemSetting(layer.certificate, layer.privateKey, sources);
     const privateKey = readPemSetting(layer.privateKey, layer.certificate, sources);
-    const certificatePem = readSettingCertificates(
-        certificate.name,
-        certificate.value,
-        "client",
-        certificate.file,
-    );
+    const certificatePem = readSettingCertificates(certificate.name, certificate.value, "client");
     const privateKeyPem = `${PRIVATE_KEY_BLOCK.exec(privateKey.value)?.[0].replaceAll("\r", "") ?? ""}\n`;
     const leaf = new X509Certificate(certificatePem);
     const key = parseKey(privateKeyPem, privateKey);
@@ -49,8 +39,8 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
 }
 
 export function loadCaCertificates(caFile: NamedSetting, sources: SettingSources): string {
-    const { name, value, file } = readPemFile(caFile, sources);
-    return readSettingCertificates(name, value, "trusted", file);
+    const { name, value } = readPemFile(caFile, sources);
+    return readSettingCertificates(name, value, "trusted");
 }
 
 /** The error does not quote the URI, which may contain a PIN. */
@@ -60,7 +50,7 @@ function refuseTokenUri(setting: NamedSetting | undefined): void {
 }
 
 /** Reads the certificate or the private key. The setting is required, because its counterpart is set. */
-function readPemSetting(setting: PemSetting, counterpart: PemSetting, sources: SettingSources): PemText {
+function readPemSetting(setting: PemSetting, counterpart: PemSetting, sources: SettingSources): NamedSetting {
     const { file, base64 } = setting;
     if (file !== undefined && base64 !== undefined) {
         rejectSetting(file.name, `${file.name} and ${base64.name} are both set.`, "Keep one of them.");
@@ -75,9 +65,9 @@ function readPemSetting(setting: PemSetting, counterpart: PemSetting, sources: S
     );
 }
 
-function readPemFile(setting: NamedSetting, sources: SettingSources): PemText {
-    const value = readSettingFile(setting, sources);
-    return { name: setting.name, value, file: resolveSettingPath(setting, sources.home) };
+function readPemFile(setting: NamedSetting, sources: SettingSources): NamedSetting {
+    const value = readSettingFile(setting, sources, LIMITS.pem);
+    return { name: setting.name, value };
 }
 
 function decodeBase64({ name, value }: NamedSetting): string {
@@ -85,10 +75,10 @@ function decodeBase64({ name, value }: NamedSetting): string {
     if (!/^[A-Za-z0-9+/]+={0,2}$/.test(compact)) {
         rejectSetting(name, `${name} is not base64.`, "Encode the whole PEM file in base64.");
     }
-    return decodeBytes(Buffer.from(compact, "base64"));
+    return decodeLeniently(Buffer.from(compact, "base64"));
 }
 
-function parseKey(pem: string, { name, value, file }: PemText): KeyObject {
+function parseKey(pem: string, { name }: NamedSetting): KeyObject {
     try {
         return createPrivateKey(pem);
     } catch {
@@ -102,12 +92,11 @@ function parseKey(pem: string, { name, value, file }: PemText): KeyObject {
                     '`export OSC_X509_CLIENT_KEY_B64="$(openssl pkey -in encrypted.pem | base64)" OSC_X509_CLIENT_CERT=certificate.pem`.',
             );
         }
-        const wrongFormat = detectOtherFormat(value, "key", file);
         return rejectSetting(
             name,
-            `${name} contains no valid PEM private key.${wrongFormat === undefined ? "" : ` ${wrongFormat.problem}`}`,
-            wrongFormat?.remedy ??
-                "Use a file with the lines from -----BEGIN PRIVATE KEY----- to -----END PRIVATE KEY-----, unchanged.",
+            `${name} contains no valid PEM private key.`,
+            "Use a file with the lines from -----BEGIN PRIVATE KEY----- to -----END PRIVATE KEY-----, and real line breaks. " +
+                "Convert DER with `openssl pkey -inform DER -in FILE -out key.pem`, and PKCS#12 with `openssl pkcs12 -in FILE -nocerts -nodes -out key.pem`.",
         );
     }
 }

@@ -1,4 +1,7 @@
-/** Encodes the few DER (X.690) types that encrypted keys, PKCS#12 files and revocation lists need. */
+/**
+ * Encodes the few DER (X.690) types that encrypted keys, PKCS#12 files and revocation lists need. It copies elements
+ * that der.ts has read byte for byte, which a library with its own model of them would encode anew.
+ */
 import { TAG } from "./der";
 
 /** Encodes an element with the given tag around already encoded parts. */

@@ -1,4 +1,7 @@
-/** Parses DER (X.690) strictly, for the parts of a certificate that node:crypto does not expose. */
+/**
+ * Parses DER (X.690) strictly, for the parts of a certificate that node:crypto does not expose. `@peculiar/asn1-x509`
+ * is six times slower, and accepts a CSR with trailing bytes.
+ */
 
 /** A DER element: its tag, its content, and its complete encoding. */
 export interface DerElement {

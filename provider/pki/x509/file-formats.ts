@@ -1,11 +1,14 @@
-/** Reads every certificate and bundle that a user gives: PEM however it was saved, DER, PKCS#7, or base64 of those. */
+/**
+ * Reads every certificate and bundle that a user gives: PEM however it was saved, DER, PKCS#7, or base64 of those.
+ * Node's `X509Certificate` reads no PKCS#7, and only the first certificate of a bundle, so it notices no damaged one.
+ */
 import { invalidInput, PortcullisError } from "../../shared/errors";
-import { decodeBytes } from "../../shared/input/encoding";
+import { decodeLeniently, isDer } from "../../shared/input/encoding";
 import { decodeOid, isMalformedDerError, parseChildren, requireElement, TAG } from "./der";
-import { detectOtherFormat } from "./other-formats";
 import { parseCertificate, tryParseCertificate } from "./parsed-certificate";
 import {
     assertNoPrivateKey,
+    assertPemSize,
     CERTIFICATE_CACHE_SIZE,
     normalisePem,
     withPropertyInErrors,
@@ -15,9 +18,6 @@ import {
 import { memoize } from "../../shared/memo";
 import { looksLikePrivateKey } from "./private-key-text";
 
-const MEGABYTE = 1024 * 1024;
-/** Far more than any chain has. Sorting a chain compares each pair of certificates. */
-const MAX_CERTIFICATES = 20;
 const SIGNED_DATA_OID = "1.2.840.113549.1.7.2";
 const PEM_KIND = {
     labels: ["CERTIFICATE", "PKCS7", "CMS"],
@@ -43,9 +43,6 @@ interface FileOptions {
     readonly isLocal?: boolean;
     /** Whether to refuse a TRUSTED CERTIFICATE even in local content, because it will be parsed. */
     readonly isPlainOnly?: boolean;
-    /** The path to use in a suggested command. */
-    readonly file?: string | undefined;
-    readonly maxMegabytes?: number;
     /** Gets the problem of each damaged block among several, which is then skipped. Default: the file is refused. */
     readonly onDamage?: (problem: string) => void;
 }
@@ -56,15 +53,8 @@ interface FileOptions {
  * @throws PortcullisError `InvalidInput` for a private key, or for a binary file that was read as UTF-8
  */
 export function unwrapFile(content: string, property?: string, options: FileOptions = {}): Buffer | string {
-    const { isLocal = false, maxMegabytes = 1 } = options;
-    if (content.length > maxMegabytes * MEGABYTE)
-        throw invalidInput(
-            property,
-            `The input is larger than ${maxMegabytes} MB.`,
-            "Check that it is the right file.",
-        );
-    // A certificate, a list and a PKCS#7 file each begin with a SEQUENCE (0x30) whose length takes further bytes.
-    if (/^0[\x80-\x84]/.test(content)) return withoutFinalLineBreak(Buffer.from(content, "latin1"));
+    assertPemSize(content, property);
+    if (isDer(content)) return withoutFinalLineBreak(Buffer.from(content, "latin1"));
     if (content.startsWith("0\uFFFD")) {
         throw invalidInput(
             property,
@@ -74,9 +64,9 @@ export function unwrapFile(content: string, property?: string, options: FileOpti
     }
     // UTF-16 that was read as UTF-8 has a zero beside each character, and a damaged byte order mark.
     const text = content.replaceAll("\0", "").replace(/^[\uFFFD\xFE\xFF]{2}/, "");
-    if (!isLocal) assertNoPrivateKey(text, property);
+    if (options.isLocal !== true) assertNoPrivateKey(text, property);
     const isBase64 = text.length > 100 && !/[^A-Za-z0-9+/=\s]/.test(text);
-    return isBase64 ? unwrapFile(decodeBytes(Buffer.from(text, "base64")), property, options) : text;
+    return isBase64 ? unwrapFile(decodeLeniently(Buffer.from(text, "base64")), property, options) : text;
 }
 
 /** Removes the line break that a shell or an editor has put after a DER element. */
@@ -93,8 +83,8 @@ function withoutFinalLineBreak(bytes: Buffer): Buffer {
  * @throws PortcullisError `InvalidInput` if it has none, or a damaged one. The error never quotes the file.
  */
 export function splitBundle(content: string, options: FileOptions = {}): readonly string[] {
-    const file = unwrapFile(content, undefined, { maxMegabytes: 4, ...options });
-    const pems = typeof file === "string" ? splitText(file, options) : unpackCertificates(file, options);
+    const file = unwrapFile(content, undefined, options);
+    const pems = typeof file === "string" ? splitText(file, options) : unpackCertificates(file);
     if (pems.length > 0) return pems;
     throw invalidInput(undefined, "The input has no certificates.", "Give a file with at least one.");
 }
@@ -125,10 +115,7 @@ export function tryReadBundle(content: unknown): readonly string[] {
 
 /** Returns the distinct certificates of a file that holds one chain. */
 export function decodeCertificates(content: string, property?: string): readonly string[] {
-    const pems = [...new Set(readBundle(content, property))];
-    if (pems.length <= MAX_CERTIFICATES) return pems;
-    const remedy = `Give a file with 1 to ${MAX_CERTIFICATES} certificates.`;
-    throw invalidInput(property, `The input has ${pems.length} certificates.`, remedy);
+    return [...new Set(readBundle(content, property))];
 }
 
 /** Returns the certificate of a file that must have exactly one. */
@@ -189,17 +176,18 @@ function decodeBlock(block: string, options: FileOptions): readonly string[] {
             "The PEM block is cut short, or its BEGIN or END line is damaged.",
             "Copy each certificate completely, with five hyphens on each side of both lines.",
         );
-    if (options.isLocal === true && options.isPlainOnly !== true && block.includes(TRUSTED))
+    if (!block.includes(TRUSTED)) return unpackCertificates(decodePem(block, PEM_KIND));
+    if (options.isLocal === true && options.isPlainOnly !== true)
         return [encodePem(TRUSTED, decodePem(block, { ...PEM_KIND, labels: [TRUSTED] }))];
-    const hint = /\\n|TRUSTED /.test(block)
-        ? detectOtherFormat(block, "certificate", options.file)
-        : undefined;
-    if (hint !== undefined) throw invalidInput(undefined, hint.problem, hint.remedy);
-    return unpackCertificates(decodePem(block, PEM_KIND), options);
+    throw invalidInput(
+        undefined,
+        "It is a TRUSTED CERTIFICATE, OpenSSL's own format.",
+        "Convert it: `openssl x509 -in FILE -out certificate.pem`. That reads only the first certificate, so split a bundle first.",
+    );
 }
 
 /** Tells PKCS#7 from a certificate by its content, because Microsoft's CA labels both as CERTIFICATE. */
-function unpackCertificates(der: Buffer, { file }: FileOptions): readonly string[] {
+function unpackCertificates(der: Buffer): readonly string[] {
     try {
         const [first, content] = parseChildren(der);
         if (first?.tag === TAG.sequence) return [encodePem("CERTIFICATE", der)];
@@ -213,12 +201,9 @@ function unpackCertificates(der: Buffer, { file }: FileOptions): readonly string
     } catch (error) {
         if (!isMalformedDerError(error)) throw error;
     }
-    // OpenSSL can convert PKCS#12, and PKCS#7 that is encoded as BER.
-    const hint = detectOtherFormat(der.toString("latin1"), "certificate", file);
-    if (hint?.problem.includes("PKCS") === true) throw invalidInput(undefined, hint.problem, hint.remedy);
     throw invalidInput(
         undefined,
         "The input is cut short, or is not an X.509 certificate.",
-        "Give a certificate as it was issued, unchanged.",
+        "Give a certificate as it was issued. Convert PKCS#12 with `openssl pkcs12 -in FILE -clcerts -nokeys -out certificate.pem`, and PKCS#7 in BER with `openssl pkcs7 -inform DER -in FILE -print_certs -out certificate.pem`.",
     );
 }

@@ -1,12 +1,12 @@
-/** Parses and normalises the PEM text of certificates and CSRs. Errors never quote the text. */
+/**
+ * Parses and normalises the PEM text of certificates, CSRs and CRLs. Errors never quote the text. Node reads only
+ * certificates, and silently takes the first of several.
+ */
 import { createHash, X509Certificate } from "node:crypto";
 import { invalidInput, PortcullisError } from "../../shared/errors";
 import { memoize } from "../../shared/memo";
-import { detectOtherFormat } from "./other-formats";
 import { looksLikePrivateKey } from "./private-key-text";
-
-/** Far longer than any certificate. The limit avoids scanning a large file that was passed by mistake. */
-const MAX_LENGTH = 256 * 1024;
+import { LIMITS, tooLargeError } from "../../shared/input/limits";
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END ([A-Z0-9 ]+)-----/;
 
@@ -35,7 +35,7 @@ export function decodePem(text: string, kind: PemKind, property?: string): Buffe
         kind.remedy ??
         `Give exactly one ${kind.noun} in PEM form (-----BEGIN ${String(kind.labels[0])}-----).`;
     const pemError = (problem: string, remedy = defaultRemedy) => invalidInput(property, problem, remedy);
-    if (text.length > MAX_LENGTH) throw pemError(`The text is too long to be one ${kind.noun}.`);
+    assertPemSize(text, property);
     if (looksLikePrivateKey(text)) {
         throw pemError(
             `Expected a ${kind.noun}, but found a private key.`,
@@ -55,10 +55,7 @@ export function decodePem(text: string, kind: PemKind, property?: string): Buffe
     if (label === undefined || label !== endLabel) {
         throw pemError("The PEM block is cut short or malformed.");
     }
-    if (!kind.labels.includes(label)) {
-        const conversion = kind === CERTIFICATE ? detectOtherFormat(text, "certificate")?.remedy : undefined;
-        throw pemError(`Expected a ${kind.noun}, but found ${label}.`, conversion);
-    }
+    if (!kind.labels.includes(label)) throw pemError(`Expected a ${kind.noun}, but found ${label}.`);
     if (content.includes("\\n")) {
         throw pemError('The line breaks are written as the two characters "\\n".', "Use real line breaks.");
     }
@@ -67,6 +64,13 @@ export function decodePem(text: string, kind: PemKind, property?: string): Buffe
         throw pemError("The PEM block's content is not base64.");
     }
     return Buffer.from(body, "base64");
+}
+
+/** Applies the limit for files to a text that a program gives. */
+export function assertPemSize(text: string, property?: string): void {
+    if (text.length <= LIMITS.pem.bytes) return;
+    const { problem, remedy } = tooLargeError("The input", LIMITS.pem);
+    throw invalidInput(property, problem, remedy);
 }
 
 /** Encodes DER as PEM (RFC 7468): lines of 64 characters, each ending in a line feed. */

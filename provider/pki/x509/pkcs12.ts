@@ -1,6 +1,6 @@
 /**
  * Writes PKCS#12 files (RFC 7292): a certificate, its private key and its chain, for import into browsers and operating
- * systems. No maintained library supports both the modern and the legacy encryption for EC keys.
+ * systems. `pkijs` lacks the legacy encryption that the macOS Keychain needs, and `node-forge` reads no EC certificate.
  */
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import {

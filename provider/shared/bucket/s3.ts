@@ -2,9 +2,10 @@
 import type * as S3 from "@aws-sdk/client-s3";
 import type { Readable } from "node:stream";
 import { connectToS3, toStoreError, type S3Connection, type S3Location } from "./connection";
-import { MAX_TEXT_BYTES, type ObjectStore, type StoredObject, type Upload } from "./store";
+import { type ObjectStore, type StoredObject, type Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
 import { withUnsignedPayload } from "./unsigned-payload";
+import { LIMITS } from "../input/limits";
 
 export type { S3Location } from "./connection";
 
@@ -196,9 +197,9 @@ async function readLimitedText(body: Readable): Promise<string> {
     let size = 0;
     for await (const chunk of body) {
         chunks.push(chunk as Buffer);
-        if ((size += (chunk as Buffer).length) > MAX_TEXT_BYTES) {
+        if ((size += (chunk as Buffer).length) > LIMITS.settings.bytes) {
             body.destroy();
-            throw new TextTooLong(`it has more than ${MAX_TEXT_BYTES} bytes`);
+            throw new TextTooLong(`it has more than ${LIMITS.settings.bytes} bytes`);
         }
     }
     return Buffer.concat(chunks).toString("utf8");

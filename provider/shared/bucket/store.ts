@@ -1,8 +1,5 @@
 /** Defines the bucket operations that this package uses. */
 
-/** The size limit for `getText`, which only reads the small JSON files that describe Vault snapshots. */
-export const MAX_TEXT_BYTES = 1_048_576;
-
 /** An entry in a bucket's listing. */
 export interface StoredObject {
     readonly key: string;

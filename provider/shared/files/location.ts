@@ -3,8 +3,8 @@ import { isUtf8 } from "node:buffer";
 import { lstat, realpath, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { checkLineLimit, readFileBytesAsync } from "../input/file-text";
-import { detectUtf16 } from "../input/encoding";
+import { readFileBytesAsync } from "../input/file-text";
+import { notUtf8Error } from "../input/encoding";
 import { LIMITS, type Limit } from "../input/limits";
 import { errorCode } from "../error-code";
 import { wrapFileError, fileNotWrittenError } from "./errors";
@@ -82,9 +82,7 @@ export async function readProfileFile(location: FilePaths): Promise<string | und
  * @throws PortcullisError unless it is UTF-8, the only encoding that AWS's and OUTSCALE's clients read
  */
 export function decodeProfiles(bytes: Buffer, path: string): string {
-    const isUtf16 = detectUtf16(bytes) !== undefined;
-    if (!isUtf16 && isUtf8(bytes))
-        return checkLineLimit(bytes.toString(), `The file ${path}`, LIMITS.settings);
-    const problem = isUtf16 ? "is in UTF-16, as PowerShell writes it" : "is not UTF-8 text";
-    throw fileNotWrittenError(`The file ${path} ${problem}`, "Save it as UTF-8.");
+    if (isUtf8(bytes) && !bytes.includes(0)) return bytes.toString();
+    const { reason, remedy } = notUtf8Error(path);
+    throw fileNotWrittenError(`The file ${path} ${reason}`, remedy);
 }

@@ -9,8 +9,8 @@ import { randomBytes } from "node:crypto";
 import { lstat, mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { checkLineLimit, readFileBytesAsync } from "../input/file-text";
-import { decodeText, encodeLike } from "../input/encoding";
+import { readFileBytesAsync } from "../input/file-text";
+import { decodeLines, encodeLike } from "../input/encoding";
 import { LIMITS, type Limit } from "../input/limits";
 import { errorCode } from "../error-code";
 import { SerialQueue } from "../serial-queue";
@@ -63,7 +63,7 @@ const PROFILE_FORMAT: FileFormat = {
 export function anyEncodingFormat(limit: Limit): FileFormat {
     return {
         limit,
-        decode: (bytes, path) => checkLineLimit(decodeText(bytes), `The file ${path}`, limit),
+        decode: (bytes, path) => decodeLines(bytes, `The file ${path}`),
         encode: encodeLike,
     };
 }
@@ -116,7 +116,9 @@ export async function changeFile<T>(
 /** Returns a companion's content, or undefined if the file is missing or does not begin with the heading. */
 export async function readCompanion({ path, heading }: CompanionFile): Promise<string | undefined> {
     try {
-        const text = (await lstat(path)).isFile() ? (await readFileBytesAsync(path)).toString("utf8") : "";
+        const text = (await lstat(path)).isFile()
+            ? (await readFileBytesAsync(path, LIMITS.pem)).toString("utf8")
+            : "";
         return text.startsWith(`${heading}\n`) ? text.slice(heading.length + 1) : undefined;
     } catch (error) {
         if (errorCode(error) === "ENOENT") return undefined;

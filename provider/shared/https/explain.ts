@@ -2,6 +2,7 @@
 import { classifyErrorCode, type TransportFailure } from "./failure";
 import { noProxyVariable, type ProxyName } from "./proxy";
 import { SYSTEM_STORE_HINT, describeSkippedBundles } from "./trust";
+import { formatLimit, LIMITS } from "../input/limits";
 
 export interface Explanation {
     /** What happened, as a clause that completes a sentence. */
@@ -20,14 +21,14 @@ export type ClientReason = Exclude<TransportFailure["reason"], "proxyRefused" | 
 
 /** Explains a failure, and names the proxy if one was used. `host` includes the port, as in a URL. */
 export function explainFailure(
-    failure: Pick<TransportFailure, "reason" | "systemCode" | "proxy" | "limitBytes">,
+    failure: Pick<TransportFailure, "reason" | "systemCode" | "proxy">,
     host: string,
     explainForClient: (reason: ClientReason) => ClientExplanation,
 ): Explanation {
-    const { reason, proxy, systemCode = "unknown error", limitBytes = 0 } = failure;
+    const { reason, proxy, systemCode = "unknown error" } = failure;
     if (reason === "tooLarge") {
         return {
-            why: `the response from ${host} is larger than the limit of ${limitBytes / 2 ** 20} MiB`,
+            why: `the response from ${host} is larger than the limit of ${formatLimit(LIMITS.response)}`,
             remedy: "Check the address: it may lead to another service.",
         };
     }

@@ -25,7 +25,6 @@ export type TransportReason =
 export interface FailureDetails {
     readonly proxy?: ProxyName | undefined;
     readonly host?: string;
-    readonly limitBytes?: number;
     readonly cause?: Error;
 }
 
@@ -34,8 +33,6 @@ export class TransportFailure extends Error {
     public readonly proxy: ProxyName | undefined;
     /** The target of the proxy tunnel, if the tunnel failed to open. */
     public readonly host: string | undefined;
-    /** The limit that was exceeded, if the reason is `tooLarge`. */
-    public readonly limitBytes: number | undefined;
 
     constructor(
         public readonly reason: TransportReason,
@@ -43,14 +40,13 @@ export class TransportFailure extends Error {
         public readonly mayHaveSent: boolean,
         /** The system's error code, such as `ECONNRESET`, or the HTTP status with which a proxy refused. */
         public readonly systemCode?: string,
-        { proxy, host, limitBytes, cause }: FailureDetails = {},
+        { proxy, host, cause }: FailureDetails = {},
     ) {
         const code = systemCode === undefined ? "" : ` (${systemCode})`;
         super(`${reason}${code}${proxy === undefined ? "" : `, proxy ${proxy.origin}`}`, cause && { cause });
         this.name = "TransportFailure";
         this.proxy = proxy;
         this.host = host;
-        this.limitBytes = limitBytes;
     }
 }
 

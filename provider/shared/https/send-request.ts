@@ -2,6 +2,7 @@
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import { toTransportFailure, TransportFailure } from "./failure";
 import { startRequest } from "./request";
+import { LIMITS } from "../input/limits";
 
 export interface HttpRequest {
     readonly url: string | URL;
@@ -11,8 +12,6 @@ export interface HttpRequest {
     /** The time allowed from the start of the connection to the last byte of the response. */
     readonly timeoutMs: number;
     readonly agent: Agent;
-    /** A longer response fails with `tooLarge`. */
-    readonly maxResponseBytes: number;
     /** Aborts the request. The resulting failure does not include the signal's reason. */
     readonly signal?: AbortSignal;
 }
@@ -53,7 +52,7 @@ export function sendHttpRequest(request: HttpRequest): Promise<HttpResponse> {
                 fail(new TransportFailure("proxyRefused", false, "407", { proxy }));
                 return;
             }
-            readResponse(incoming, request.maxResponseBytes).then((response) => {
+            readResponse(incoming).then((response) => {
                 clearTimeout(deadline);
                 resolve(response);
             }, fail);
@@ -74,13 +73,12 @@ function watchConnection(outgoing: ClientRequest): () => boolean {
     return () => isConnected;
 }
 
-async function readResponse(incoming: IncomingMessage, maxBytes: number): Promise<HttpResponse> {
+async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const bytes of incoming as AsyncIterable<Buffer>) {
         size += bytes.length;
-        if (size > maxBytes)
-            throw new TransportFailure("tooLarge", true, undefined, { limitBytes: maxBytes });
+        if (size > LIMITS.response.bytes) throw new TransportFailure("tooLarge", true);
         chunks.push(bytes);
     }
     const headers: Record<string, string | undefined> = {};

@@ -1,10 +1,11 @@
 /** Builds TLS contexts that trust either Node's CAs plus the user's CA bundles, or only explicitly given CAs. */
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
-import { readFileBytes, decodeBytes } from "../input/file-text";
+import { readFileText } from "../input/file-text";
 import { memoize } from "../memo";
 import { errorCode } from "../error-code";
 import { splitBundle } from "../../pki/x509/file-formats";
 import { PortcullisError } from "../errors";
+import { LIMITS } from "../input/limits";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -34,16 +35,16 @@ export type CaBundle = { readonly pem: string } | { readonly fault: string };
 
 /** Reads a file of certificates. */
 export function readCaBundle(path: string): CaBundle {
-    let bytes: Buffer;
+    let content: string;
     try {
-        bytes = readFileBytes(path);
+        content = readFileText(path, LIMITS.pem);
     } catch (error) {
         return { fault: `cannot be read (${errorCode(error)})` };
     }
     const toClause = (problem: string): string => problem.charAt(0).toLowerCase() + problem.slice(1, -1);
     try {
         const damage: string[] = [];
-        const pem = splitBundle(decodeBytes(bytes), {
+        const pem = splitBundle(content, {
             isLocal: true,
             onDamage: (problem) => damage.push(problem),
         }).join("");
@@ -121,7 +122,7 @@ function createExtendedContext(extraCaPem: string, identity: TlsSettings["identi
 const findNewCertificates = memoize((pem) => {
     if (pem === "") return [];
     const builtIn = new Set(splitBundle(rootCertificates.join("\n")));
-    return [...new Set(splitBundle(pem, { isLocal: true, maxMegabytes: Infinity }))].filter(
+    return [...new Set(splitBundle(pem, { isLocal: true }))].filter(
         (certificate) => !builtIn.has(certificate),
     );
 }, 16);

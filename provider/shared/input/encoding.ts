@@ -1,65 +1,56 @@
-/** Converts between bytes and text, in the encodings and line endings that editors, shells and Git write. */
-import { isAscii, isUtf8, transcode } from "node:buffer";
-
-type Utf16 = "utf-16le" | "utf-16be";
+/** Converts between bytes and text. Text is UTF-8, unless its byte order mark says UTF-16 (docs/adr/0040). */
+import { withoutByteOrderMark } from "../json";
+import { InputRefused } from "./limits";
 
 /**
- * Decodes UTF-8 or UTF-16, and strips byte order marks. Decodes anything else as Latin-1, one character per byte, so
- * that a binary format can still be recognised.
+ * Returns the text without its byte order mark. `subject` names the input in errors, such as "The file a.json".
+ * @throws InputRefused for any other encoding, and for binary data
  */
-export function decodeBytes(bytes: Buffer): string {
-    // Avoid decoding as UTF-8: Node keeps a large string off the limited heap only if it comes from Latin-1 or UTF-16.
-    const utf16 = detectUtf16(bytes);
-    if (utf16 === undefined && (isAscii(bytes) || !isUtf8(bytes))) return bytes.toString("latin1");
-    const utf16Bytes =
-        utf16 === undefined ? transcode(bytes, "utf8", "utf16le") : swapIfBigEndian(bytes, utf16);
-    // There can be two byte order marks: PowerShell adds its own to a piped file that already has one.
-    return utf16Bytes.toString("utf16le").replace(/^\uFEFF+/, "");
-}
-
-/** Detects UTF-16 and its byte order from a byte order mark or two leading ASCII characters; otherwise undefined. */
-export function detectUtf16(bytes: Buffer): Utf16 | undefined {
-    if (bytes.length % 2 !== 0) return undefined;
-    const start = bytes.subarray(0, 4).toString("hex");
-    if (/^fffe|^(?:(?!00)[0-7].00){2}/.test(start)) return "utf-16le";
-    return /^feff|^(?:00(?!00)[0-7].){2}/.test(start) ? "utf-16be" : undefined;
-}
-
-/** Decodes bytes. Unless they are binary, converts CRLF to LF, or each CR to LF if the text contains no LF. */
-export function decodeText(bytes: Buffer): string {
-    const utf16 = detectUtf16(bytes);
-    if (!bytes.includes(CR) || (utf16 === undefined && isBinary(bytes))) return decodeBytes(bytes);
-    const utf8 = utf16 === undefined ? bytes : Buffer.from(decodeBytes(bytes));
-    const result = Buffer.allocUnsafe(utf8.length);
-    const endsLinesWithCr = !utf8.includes(LF);
-    let length = 0;
-    for (let index = 0; index < utf8.length; index += 1) {
-        const byte = utf8[index] ?? 0;
-        if (byte === CR && endsLinesWithCr) result[length++] = LF;
-        else if (byte !== CR || utf8[index + 1] !== LF) result[length++] = byte;
+export function decodeText(bytes: Buffer, subject: string): string {
+    let text: string;
+    try {
+        text = new TextDecoder(readEncoding(bytes), { fatal: true }).decode(bytes);
+    } catch {
+        throw notUtf8Error(subject);
     }
-    return decodeBytes(result.subarray(0, length));
+    // UTF-16 without a mark, which PowerShell's `>>` appends, is valid UTF-8 with a zero beside each character.
+    if (text.includes("\0")) throw notUtf8Error(subject);
+    return withoutByteOrderMark(text);
+}
+
+/** Does the same as `decodeText`, and converts each line ending to LF. */
+export function decodeLines(bytes: Buffer, subject: string): string {
+    return decodeText(bytes, subject).replaceAll(/\r\n?/g, "\n");
+}
+
+/** Does the same as `decodeLines`, but replaces what is not text. Returns DER as one character for each byte. */
+export function decodeLeniently(bytes: Buffer): string {
+    if (isDer(bytes.toString("latin1", 0, 2))) return bytes.toString("latin1");
+    return new TextDecoder(readEncoding(bytes)).decode(bytes).replaceAll(/\r\n?/g, "\n");
+}
+
+/** A certificate, a CRL and a PKCS#7 file each begin with a SEQUENCE (0x30) whose length takes further bytes. */
+export function isDer(content: string): boolean {
+    return /^0[\x80-\x84]/.test(content);
 }
 
 /** Encodes a text whose lines end in LF, with the encoding, byte order mark and line endings of `original`. */
 export function encodeLike(text: string, original: Buffer): Buffer {
-    const bom = /^(?:efbbbf|fffe|feff)/.test(original.subarray(0, 3).toString("hex")) ? "\uFEFF" : "";
-    const originalText = decodeBytes(original);
-    const usesCrlf = originalText[originalText.indexOf("\n") - 1] === "\r";
-    const lines = text.split(/(?<=\n)/).map((line) => (usesCrlf ? line.replace(/\n$/, "\r\n") : line));
-    const utf16 = detectUtf16(original);
-    const encoding = utf16 === undefined ? "utf8" : "utf16le";
-    const bytes = Buffer.concat([bom, ...lines].map((line) => Buffer.from(line, encoding)));
-    return swapIfBigEndian(bytes, utf16);
+    const encoding = readEncoding(original);
+    const before = new TextDecoder(encoding, { ignoreBOM: true }).decode(original);
+    const lines = /^.*\r\n/.test(before) ? text.replaceAll("\n", "\r\n") : text;
+    const marked = before.startsWith("\uFEFF") ? `\uFEFF${lines}` : lines;
+    const bytes = Buffer.from(marked, encoding === "utf-8" ? "utf8" : "utf16le");
+    return encoding === "utf-16be" ? bytes.swap16() : bytes;
 }
 
-const [TAB, LF, CR] = [9, 10, 13];
-
-/** Tells binary data, such as DER, from text in a legacy encoding. Only binary data contains bytes below TAB. */
-function isBinary(bytes: Buffer): boolean {
-    return !isUtf8(bytes) && bytes.subarray(0, 1024).some((byte) => byte < TAB);
+/** Returns the encoding that the byte order mark names. */
+function readEncoding(bytes: Buffer): "utf-8" | "utf-16le" | "utf-16be" {
+    const mark = bytes.toString("hex", 0, 2);
+    return mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
 }
 
-function swapIfBigEndian(bytes: Buffer, order: Utf16 | undefined): Buffer {
-    return order === "utf-16be" ? Buffer.from(bytes).swap16() : bytes;
+export function notUtf8Error(subject: string): InputRefused {
+    const reason = "is not UTF-8 text, but perhaps Latin-1 (ANSI), or UTF-16 from Windows PowerShell";
+    return new InputRefused(subject, reason, "Save it as UTF-8.");
 }

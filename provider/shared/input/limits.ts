@@ -1,4 +1,4 @@
-/** Defines the size limit of each kind of input file, chosen so that parsing it fits in a heap of 128 MB. */
+/** Defines the size limit of each kind of input, and the error for input that is refused (docs/adr/0040). */
 import { PortcullisError } from "../errors";
 
 const MB = 1024 * 1024;
@@ -7,72 +7,30 @@ export interface Limit {
     /** The kind of input, which completes the phrase "the limit for …". */
     readonly kind: string;
     readonly bytes: number;
-    readonly lines?: number;
-    /** The maximum number of values in JSON and YAML, or of tags and attributes in XML. */
-    readonly values?: number;
-    /** The maximum nesting depth. Default: `MAX_DEPTH`. */
-    readonly depth?: number;
-    /** The advice to show for input that exceeds the limit. */
-    readonly remedy: string;
+    /** Whether bytes that are not text are let through, because only its ASCII parts matter. */
+    readonly isLenient?: boolean;
 }
 
-const FILE_REMEDY = "Check that it is the right file.";
-const STATE_REMEDY =
-    "Check that it is the output of `pulumi stack export`. `access explain` can also read the account itself, without --state.";
-
 export const LIMITS = {
-    small: { kind: "keys, certificates and secrets", bytes: 4 * MB, lines: 100_000, remedy: FILE_REMEDY },
-    settings: {
-        kind: "settings",
-        bytes: 8 * MB,
-        lines: 250_000,
-        values: 100_000,
-        remedy: "Check that it is the right file, and remove the entries that you no longer need.",
-    },
-    yaml: {
-        kind: "YAML",
-        bytes: 8 * MB,
-        values: 200_000,
-        remedy: "Check that it is the right file. Split a fleet of this size into several files.",
-    },
-    ledger: { kind: "a ledger", bytes: 16 * MB, lines: 100_000, remedy: FILE_REMEDY },
-    preview: {
-        kind: "the output of a preview",
-        bytes: 16 * MB,
-        lines: 250_000,
-        remedy: "Use the output of `pulumi preview` without --diff and --debug.",
-    },
-    state: {
-        kind: "a stack's state",
-        bytes: 200 * MB,
-        values: 5_000_000,
-        depth: 500,
-        remedy: STATE_REMEDY,
-    },
-    // The part of a state that remains after other packages' resources are filtered out.
-    ownState: {
-        kind: "the resources of Portcullis in a state",
-        bytes: 24 * MB,
-        values: 300_000,
-        remedy: STATE_REMEDY,
-    },
-    samlResponse: {
-        kind: "a SAML response",
-        bytes: MB,
-        values: 20_000,
-        remedy: "Ask the identity provider's administrator to send fewer roles and attributes.",
-    },
-    samlMetadata: {
-        kind: "SAML metadata",
-        bytes: 10 * MB,
-        lines: 100_000,
-        values: 20_000,
-        remedy: "Use the metadata of one identity provider, not that of a whole federation.",
-    },
+    pem: { kind: "keys, certificates and CRLs", bytes: 16 * MB, isLenient: true },
+    settings: { kind: "settings, policies, manifests and secrets", bytes: 16 * MB },
+    yaml: { kind: "YAML", bytes: 4 * MB },
+    ledger: { kind: "a ledger", bytes: 64 * MB },
+    preview: { kind: "the text of a preview", bytes: 64 * MB, isLenient: true },
+    // Node's longest string has 512 MB.
+    state: { kind: "a stack's state, or the JSON of a preview", bytes: 500 * MB },
+    response: { kind: "a service's response", bytes: 64 * MB },
+    // This is three times the list of all users of a full cluster.
+    hsmOutput: { kind: "a response of the CloudHSM CLI", bytes: MB },
+    sharedFile: { kind: "a file in the approvers' shared folder", bytes: 64 * 1024 },
 } as const satisfies Record<string, Limit>;
 
-/** The maximum nesting depth of JSON, YAML and XML. */
-export const MAX_DEPTH = 100;
+/** The levels of nesting in JSON and YAML. The code that walks their values is recursive. */
+export const MAX_DEPTH = 500;
+/** The values in YAML once its aliases are expanded. A few lines of aliases can stand for billions. */
+export const MAX_YAML_VALUES = 1_000_000;
+/** The tags in a sign-in page or a SAML response. Deeply nested tags block their parser, which cannot be aborted. */
+export const MAX_TAGS = 10_000;
 
 /** The error for input that is malformed or exceeds a limit. The message never quotes the input's values. */
 export class InputRefused extends PortcullisError {
@@ -80,35 +38,29 @@ export class InputRefused extends PortcullisError {
     public readonly reason: string;
 
     /** @param subject the name of the input, such as "The file a.json" */
-    constructor(subject: string, reason: string, remedy: string) {
+    constructor(subject: string, reason: string, remedy = "Check that it is the right file.") {
         super({ code: "InvalidInput", problem: `${subject} ${reason}.`, remedy });
         this.reason = reason;
     }
 }
 
-export function tooLargeError(subject: string, { bytes, kind, remedy }: Limit): InputRefused {
-    return new InputRefused(subject, `is larger than ${bytes / MB} MB, the limit for ${kind}`, remedy);
+export function formatLimit({ bytes }: Limit): string {
+    return bytes < MB ? `${bytes / 1024} KB` : `${bytes / MB} MB`;
 }
 
-/** @param unit what was counted, in the plural, such as "lines" */
-export function tooManyError(subject: string, max: number, unit: string, limit: Limit): InputRefused {
-    const maxWithCommas = String(max).replace(/\B(?=(?:\d{3})+$)/g, ",");
+export function tooLargeError(subject: string, limit: Limit): InputRefused {
+    return new InputRefused(subject, `is larger than ${formatLimit(limit)}, the limit for ${limit.kind}`);
+}
+
+export function tooDeepError(subject: string): InputRefused {
+    return new InputRefused(subject, `is nested deeper than the limit of ${MAX_DEPTH} levels`);
+}
+
+export function duplicateKeyError(subject: string, key: string | undefined, line: number): InputRefused {
+    const name = key === undefined ? "" : ` ${JSON.stringify(key)}`;
     return new InputRefused(
         subject,
-        `has more than ${maxWithCommas} ${unit}, the limit for ${limit.kind}`,
-        limit.remedy,
+        `has a duplicate key${name} at line ${line}`,
+        "Keep only one of the two.",
     );
-}
-
-export function tooDeepError(subject: string, depth = MAX_DEPTH): InputRefused {
-    return new InputRefused(subject, `is nested deeper than the limit of ${depth} levels`, FILE_REMEDY);
-}
-
-/** Returns the 1-based number of the line that contains `offset`. Stops counting early, at `max + 1`. */
-export function getLineNumber(text: string, offset: number, max = Infinity): number {
-    let line = 1;
-    for (let newline = text.indexOf("\n"); newline !== -1 && newline < offset && line <= max; line += 1) {
-        newline = text.indexOf("\n", newline + 1);
-    }
-    return line;
 }

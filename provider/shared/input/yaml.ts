@@ -1,4 +1,4 @@
-/** Parses YAML that users wrote, within limits on memory use. Errors never quote a value from the input. */
+/** Parses YAML that users wrote. Errors never quote a value from the input. */
 import {
     Composer,
     isAlias,
@@ -10,17 +10,10 @@ import {
     Lexer,
     Parser,
     type Document,
-    type DocumentOptions,
     type Node,
     type SchemaOptions,
 } from "yaml";
-import { duplicateKeyError } from "./json";
-import { InputRefused, LIMITS, getLineNumber, MAX_DEPTH, tooDeepError, tooManyError } from "./limits";
-
-type Options = DocumentOptions & SchemaOptions;
-
-/** Bounds memory use: the parser allocates an object for each token. */
-const MAX_TOKENS = 300_000;
+import { duplicateKeyError, InputRefused, MAX_DEPTH, MAX_YAML_VALUES, tooDeepError } from "./limits";
 
 /**
  * Parses YAML into plain values. `subject` names the input in errors, such as "The file a.yaml".
@@ -31,22 +24,14 @@ export function parseYaml(text: string, subject: string): unknown {
 }
 
 /** Parses YAML into a document that keeps its comments and aliases. */
-export function parseYamlDocument(text: string, subject: string, options: Options = {}): Document.Parsed {
-    checkTokenLimit(text, subject);
-    const { stackTraceLimit } = Error;
-    // The composer creates an Error for each problem, and their stack traces would fill the heap.
-    Error.stackTraceLimit = 0;
-    let documents: Document.Parsed[];
-    try {
-        // The composer's check for duplicate keys takes quadratic time, so `resolveAliases` checks them instead.
-        const composer = new Composer({ ...options, uniqueKeys: false, logLevel: "error" });
-        const composed = composer.compose(parseTokens(text, subject), true, text.length);
-        // Read at most two documents: a second one is enough to reject the input.
-        documents = [composed.next().value, composed.next().value].filter((item) => item !== undefined);
-    } finally {
-        Error.stackTraceLimit = stackTraceLimit;
-    }
-    const [document, secondDocument] = documents;
+export function parseYamlDocument(
+    text: string,
+    subject: string,
+    options: SchemaOptions = {},
+): Document.Parsed {
+    // The composer's check for duplicate keys takes quadratic time, so `resolveAliases` checks them instead.
+    const composer = new Composer({ ...options, uniqueKeys: false, logLevel: "error" });
+    const [document, secondDocument] = composer.compose(parseTokens(text, subject), true, text.length);
     const syntaxError = (offset: number, code: string): InputRefused => {
         const reason = `is not valid YAML at line ${getLineNumber(text, offset)} (${code})`;
         return new InputRefused(subject, reason, "Correct its syntax.");
@@ -68,26 +53,12 @@ export function yamlDocumentToValue(document: Document, text: string, subject: s
     }
 }
 
-function checkTokenLimit(text: string, subject: string): void {
-    // Count lines too: a multi-line scalar is one token, but the parser splits it into lines.
-    let count = getLineNumber(text, text.length, MAX_TOKENS);
-    for (const token of new Lexer().lex(text)) {
-        if (count > MAX_TOKENS) break;
-        count += estimateCost(token);
-    }
-    if (count > MAX_TOKENS) throw tooManyError(subject, MAX_TOKENS, "tokens", LIMITS.yaml);
+/** Returns the 1-based number of the line that contains `offset`. */
+export function getLineNumber(text: string, offset: number): number {
+    return text.slice(0, offset).split("\n").length;
 }
 
-/** Estimates a token's memory cost in the parser, in units of one plain word. */
-function estimateCost(token: string): number {
-    // Lines are already counted, and \x1f is only the lexer's marker for a plain scalar.
-    if (/^(?:[ \t]+|\n|\x1f)$/.test(token)) return 0;
-    // Each of `[`, `{`, `?` and `-` can start a collection or an entry, which costs more than a word.
-    if (/^[[{?-]$/.test(token)) return 3;
-    // The parser builds a double-quoted string one character at a time.
-    return token.startsWith('"') ? Math.ceil(token.length / 8) : 1;
-}
-
+/** Checks the depth as it goes: on a very deep document, the library's `parseDocument` can abort the process. */
 function* parseTokens(text: string, subject: string): ReturnType<Parser["end"]> {
     const parser = new Parser();
     for (const token of new Lexer().lex(text)) {
@@ -108,7 +79,10 @@ interface ResolvedNode {
     readonly depth: number;
 }
 
-/** Replaces each alias with its target. Also rejects duplicate keys, and documents that expand beyond the limits. */
+/**
+ * Replaces each alias with its target. Also rejects duplicate keys, and documents that expand beyond the limits. The
+ * library's `maxAliasCount` counts an anchor's uses, so it would refuse a fleet whose accounts share one.
+ */
 function resolveAliases(root: unknown, text: string, subject: string): void {
     const anchors = new Map<string, ResolvedNode>();
     const getLine = (node: Node): number => getLineNumber(text, node.range?.[0] ?? 0);
@@ -136,8 +110,10 @@ function resolveAliases(root: unknown, text: string, subject: string): void {
             });
         }
         if (isMap(node)) rejectDuplicateKeys(node.items.map(({ key }) => key));
-        if (valueCount > LIMITS.yaml.values)
-            throw tooManyError(subject, LIMITS.yaml.values, "values", LIMITS.yaml);
+        if (valueCount > MAX_YAML_VALUES) {
+            const reason = `has more than ${MAX_YAML_VALUES.toLocaleString("en-US")} values with its aliases expanded`;
+            throw new InputRefused(subject, reason);
+        }
         if (depth > MAX_DEPTH) throw tooDeepError(subject);
         const resolved = { node, values: valueCount, depth };
         if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, resolved);

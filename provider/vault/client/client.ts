@@ -12,9 +12,6 @@ import { tryParseJson } from "../../shared/json";
 
 export type { ClientIdentity } from "./transport";
 
-/** Far larger than any response that this client expects. */
-const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
-
 /** A Vault server's address, and the settings that verify its TLS certificate. */
 export interface VaultTarget extends VaultAddress {
     /** The name in the server's certificate, if it differs from the host in `address`. */
@@ -148,7 +145,6 @@ export function createClientWithConnections(
                 body: body === undefined ? "" : JSON.stringify(body),
                 timeoutMs: timeoutMs ?? (atMostOnce ? AT_MOST_ONCE_TIMEOUT_MS : TIMEOUT_MS),
                 agent,
-                maxResponseBytes: MAX_RESPONSE_BYTES,
             });
         } catch (error) {
             if (!(error instanceof TransportFailure)) throw error;

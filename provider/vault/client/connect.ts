@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { readFileText } from "../../shared/input/file-text";
 import { isSwitchedOff } from "../../shared/settings/switched-off";
 import { readAdoptedClusterId } from "../../shared/settings/adopted-cluster";
-import { readSettingFile, resolveSettingPath } from "../../shared/settings/files";
+import { readSettingFile } from "../../shared/settings/files";
 import { rejectSetting } from "../../shared/settings/reject";
 import type { FileSources, NamedSetting } from "../../shared/settings/sources";
 import type { ReadConfig } from "../../engine/serve";
@@ -16,6 +16,7 @@ import {
     type VaultTarget,
 } from "./client";
 import { readSettingCertificates } from "../../pki/setting-certificates";
+import { LIMITS } from "../../shared/input/limits";
 
 /** The credentials and the client factory that resources use to reach a cluster. */
 export interface VaultAccess {
@@ -107,7 +108,7 @@ function loadIdentity(
         return rejectSetting(missingName, problem, "Set both, or neither.");
     }
     const certificatePem = loadCertificates(certificate, "client", sources);
-    const privateKeyPem = readSettingFile(privateKey, sources);
+    const privateKeyPem = readSettingFile(privateKey, sources, LIMITS.pem);
     try {
         if (new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(privateKeyPem)))
             return { certificatePem, privateKeyPem };
@@ -127,10 +128,5 @@ function loadIdentity(
 }
 
 function loadCertificates(setting: NamedSetting, kind: "client" | "trusted", sources: FileSources): string {
-    return readSettingCertificates(
-        setting.name,
-        readSettingFile(setting, sources),
-        kind,
-        resolveSettingPath(setting, sources.home),
-    );
+    return readSettingCertificates(setting.name, readSettingFile(setting, sources, LIMITS.pem), kind);
 }

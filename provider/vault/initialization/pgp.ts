@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { invalidInput, PortcullisError } from "../../shared/errors";
 import { memoize } from "../../shared/memo";
+import { assertPemSize } from "../../pki/x509/pem";
 
 export interface PgpPublicKey {
     /** The binary key in base64, as the server expects it. */
@@ -10,7 +11,6 @@ export interface PgpPublicKey {
     readonly fingerprint: string;
 }
 
-const MAX_TEXT_LENGTH = 512 * 1024;
 const PUBLIC_KEY_TAG = 6;
 const USER_ID_TAG = 13;
 const SECRET_KEY_TAGS = [5, 7];
@@ -22,8 +22,7 @@ const KEY_FORMAT_REMEDY =
  * @throws PortcullisError `InvalidInput`, which never quotes the text
  */
 export const parsePgpKey: (text: string) => PgpPublicKey = memoize((text) => {
-    if (text.length > MAX_TEXT_LENGTH)
-        throw invalidInput(undefined, "The text is too long to be one PGP key.", KEY_FORMAT_REMEDY);
+    assertPemSize(text);
     if (text.includes("PGP PRIVATE KEY")) throw privateKeyError();
     const bytes = decodeKey(text);
     const packets = [...parsePackets(bytes)];

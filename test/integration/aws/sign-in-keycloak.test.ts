@@ -83,7 +83,6 @@ describe("signing in at Keycloak", function () {
             body: new URLSearchParams({ client_id: OIDC_CLIENT, refresh_token: refreshToken }).toString(),
             agent: createAgent(url, keycloak),
             timeoutMs: 60_000,
-            maxResponseBytes: 1e6,
         });
         await renew();
         assert.equal(visits, 2);
@@ -148,7 +147,7 @@ function audienceOf(proof: IdentityProof): readonly unknown[] {
 /** STS knows the realm by its metadata alone, as AWS does. */
 async function assumeRole({ realmUrl, caPem }: Keycloak, response: string): Promise<string> {
     const url = new URL(`${realmUrl}/protocol/saml/descriptor`);
-    const limits = { timeoutMs: 60_000, maxResponseBytes: 1e6 };
+    const limits = { timeoutMs: 60_000 };
     const agent = createAgent(url, { caPem });
     const metadata = await sendHttpRequest({ url, method: "GET", headers: {}, body: "", agent, ...limits });
     const sts = await startStsEmulator();

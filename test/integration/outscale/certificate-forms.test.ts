@@ -52,22 +52,22 @@ describe("a client certificate in another form", () => {
         });
     }
 
-    function commandOf(work: () => unknown): string {
+    function remedyOf(work: () => unknown): string {
         try {
             work();
         } catch (error) {
             assert.ok(error instanceof PortcullisError);
             assert.equal(error.code, "InvalidConfiguration");
-            const command = /`([^`]+)`/.exec(error.remedy)?.[1];
-            assert.ok(command, error.message);
-            return command;
+            return error.remedy;
         }
         return assert.fail("it was not refused");
     }
 
-    /** Runs it as it stands; it would ask for a password on the terminal. */
-    function run(command: string): void {
-        const whole = command.includes("pkcs12") ? `${command} -passin ${PASSWORD}` : command;
+    /** Runs one of the remedy's commands on a file. It would ask for a password on the terminal. */
+    function run(remedy: string, tool: string, file: string): void {
+        const command = new RegExp(`\`(openssl ${tool} [^\`]+)\``).exec(remedy)?.[1]?.replace("FILE", file);
+        assert.ok(command, remedy);
+        const whole = tool === "pkcs12" ? `${command} -passin ${PASSWORD}` : command;
         execFileSync("sh", ["-c", whole], { cwd: folder, stdio: "ignore" });
     }
 
@@ -77,22 +77,27 @@ describe("a client certificate in another form", () => {
         });
     }
 
-    for (const form of ["trusted", "pkcs12", "own.pem.one-line"]) {
+    for (const [form, tool] of Object.entries({ trusted: "x509", pkcs12: "pkcs12" })) {
         it(`${form}: the certificate is converted`, () => {
-            run(commandOf(() => resolve(form, "own.key")));
+            run(remedyOf(() => resolve(form, "own.key")), tool, form);
             const { certificate } = resolve("certificate.pem", "own.key");
             assert.deepEqual(certificate, resolve("own.pem", "own.key").certificate);
             rmSync(at("certificate.pem"));
         });
     }
 
-    for (const form of ["key-der", "pkcs12", "own.key.one-line"]) {
+    for (const [form, tool] of Object.entries({ "key-der": "pkey", pkcs12: "pkcs12" })) {
         it(`${form}: the key is converted`, () => {
-            run(commandOf(() => resolve("own.pem", form)));
+            run(remedyOf(() => resolve("own.pem", form)), tool, form);
             assert.ok(resolve("own.pem", "key.pem").certificate);
             rmSync(at("key.pem"));
         });
     }
+
+    it("line breaks that are written as two characters are refused", () => {
+        assert.match(remedyOf(() => resolve("own.pem.one-line", "own.key")), /real line breaks/);
+        assert.match(remedyOf(() => resolve("own.pem", "own.key.one-line")), /real line breaks/);
+    });
 
     it("UTF-16 is read as it is", () => {
         assert.deepEqual(resolve("own.pem.utf16", "own.key.utf16"), resolve("own.pem", "own.key"));

@@ -45,6 +45,7 @@ describe("the way to the network", () => {
     const answer: RequestListener = (request, response) => {
         if (request.url === "/break") request.socket.destroy();
         else if (request.url === "/file") response.end(FILE);
+        else if (request.url === "/large") response.end(Buffer.alloc(65 * MIB));
         else if (request.url === "/moved") response.writeHead(302, { location: `${secure}/file` }).end();
         else response.end(request.headers["user-agent"]);
     };
@@ -79,7 +80,6 @@ describe("the way to the network", () => {
             body: "",
             agent,
             timeoutMs: 20_000,
-            maxResponseBytes: MIB,
             ...more,
         });
     const proxied = <T>(action: () => Promise<T>, more = {}) =>
@@ -310,7 +310,7 @@ describe("the way to the network", () => {
     });
 
     it("names the limit of an answer that is too large", async () => {
-        const { text } = await failureOf(get(`${secure}/file`, pinned()));
-        assert.match(text, /^the response from site\.test:443 is larger than the limit of 1 MiB\./);
+        const { text } = await failureOf(get(`${secure}/large`, pinned()));
+        assert.match(text, /^the response from site\.test:443 is larger than the limit of 64 MB\./);
     });
 });

@@ -47,7 +47,7 @@ export async function addRealms(keycloak: Keycloak, people: Readonly<Record<Prot
 
     function send(method: string, path: string, headers = {}, body = "") {
         const url = new URL(path, keycloak.realmUrl);
-        const limits = { timeoutMs: 60_000, maxResponseBytes: 1e6 };
+        const limits = { timeoutMs: 60_000 };
         return sendHttpRequest({ url, method, headers, body, agent: createAgent(url, keycloak), ...limits });
     }
     async function requestTokens(realm: Protocol, grant: Readonly<Record<string, string>>) {

@@ -3,7 +3,7 @@
  * that describes the archive and is written after it. A drill (test restore) adds a third, its receipt.
  */
 import { buffer } from "node:stream/consumers";
-import { MAX_TEXT_BYTES, type ObjectStore, type StoredObject } from "../../../provider/shared/bucket/store";
+import type { ObjectStore, StoredObject } from "../../../provider/shared/bucket/store";
 import { readNodes } from "../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
@@ -19,6 +19,7 @@ import {
     type SnapshotName,
 } from "../../../provider/vault/snapshot/names";
 import { parseReceipts, type Receipt } from "./receipt";
+import { LIMITS } from "../../../provider/shared/input/limits";
 
 /** A snapshot's last drill. Its receipt is "unreadable" if it is damaged, or from a newer release. */
 export interface Drill extends Pick<Receipt, "at"> {
@@ -62,7 +63,7 @@ export async function listSnapshots(store: ObjectStore, location: SnapshotLocati
     const read = async (object: StoredObject): Promise<ReadObject> => {
         const { kind = "other" } = parseSnapshotKey(location, object.key) ?? {};
         const isText = kind === "manifest" || kind === "receipt" || object.key === folderReceiptKey(location);
-        if (!isText || object.size > MAX_TEXT_BYTES) return object;
+        if (!isText || object.size > LIMITS.settings.bytes) return object;
         return { ...object, text: await store.getText(object.key) };
     };
     // The manifests of releases up to 0.6.0 have no nodes, and a role may have no right to read archives.

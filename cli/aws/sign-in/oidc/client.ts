@@ -9,7 +9,7 @@ import { redactSecrets } from "../../../../provider/shared/text/redaction";
 import { SignInFailed } from "../failure";
 import { throwIfOutage, unreachableError } from "../unreachable";
 
-const LIMITS = { timeoutMs: 30_000, maxResponseBytes: 1024 * 1024 };
+const TIMEOUT_MS = 30_000;
 
 const SECRET_PARAMETERS = ["client_secret", "code", "code_verifier", "device_code", "refresh_token"];
 
@@ -49,7 +49,7 @@ function createFetch(network: NetworkOptions, signal: AbortSignal): library.Cust
             headers,
             agent: createAgent(address, network),
             signal,
-            ...LIMITS,
+            timeoutMs: TIMEOUT_MS,
             // The supported flows send either a form or no body.
             body: body instanceof URLSearchParams || typeof body === "string" ? body.toString() : "",
         }).catch((error: unknown) => {

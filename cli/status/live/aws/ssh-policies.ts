@@ -6,6 +6,7 @@ import { joinParts, REFRESH_REMEDY, type Part, type Probe, type ProbeContext, ty
 import { connectToAws, skipIfDenied, type AwsApi } from "./api";
 import { comparePolicies } from "./policy-drift";
 import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_TYPE } from "./roles";
+import { tryParseJson } from "../../../../provider/shared/json";
 
 const resourceSchema = z.object({ arn: z.string(), policy: z.string().nullish() });
 
@@ -96,7 +97,7 @@ async function compareSignerPolicy(
     if (live === undefined) return skipIfDenied("Whether the signer exists", findFunction(aws, arn));
     const policySchema = z.object({ Statement: z.array(z.looseObject({ Sid: z.string() })) });
     const added = policySchema
-        .parse(JSON.parse(live.Policy ?? ""))
+        .parse(tryParseJson(live.Policy ?? ""))
         .Statement.filter(({ Sid }) => !declaredIds.includes(Sid));
     return { differences: comparePolicies(`The policy of ${arn}`, "", JSON.stringify({ Statement: added })) };
 }

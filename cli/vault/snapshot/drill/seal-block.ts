@@ -10,7 +10,6 @@ export interface SealBlock {
     readonly settings: readonly (readonly [name: string, value: string])[];
 }
 
-const MAX_FILE_LENGTH = 64 * 1024;
 /** Whitespace and all three forms of HCL comment. */
 const WHITESPACE_AND_COMMENTS = /(?:[ \t\r\n]|#[^\n]*(?:\n|$)|\/\/[^\n]*(?:\n|$)|\/\*[^]*?\*\/)*/y;
 const NAME = /[A-Za-z_][A-Za-z0-9_-]*/y;
@@ -32,7 +31,6 @@ export interface SealFile {
  * @throws PortcullisError `InvalidConfiguration`, which never quotes the file's content
  */
 export function parseSealFile(text: string): SealFile {
-    if (text.length > MAX_FILE_LENGTH) throw sealFileError("does not begin with a seal block");
     const scanner = createScanner(text);
     let seal: SealBlock | undefined;
     let plugin: SealBlock | undefined;

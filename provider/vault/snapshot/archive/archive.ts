@@ -9,12 +9,12 @@ import {
     isMemberName,
     parseMeta,
     validateMembers,
-    MAX_SMALL_MEMBER_BYTES,
     type Member,
     type MemberName,
     type SnapshotMeta,
 } from "./members";
 import { SnapshotRefused } from "../errors";
+import { LIMITS } from "../../../shared/input/limits";
 
 /** The metadata of a verified archive. */
 export interface ArchiveInfo extends SnapshotMeta {
@@ -186,7 +186,7 @@ async function readMember(
     if (!isMemberName(name) || type !== "file")
         throw invalidArchiveError("The archive contains an entry that does not belong in a snapshot.");
     if (members.has(name)) throw invalidArchiveError(`The archive contains ${name} twice.`);
-    if (name !== "state.bin" && size > MAX_SMALL_MEMBER_BYTES)
+    if (name !== "state.bin" && size > LIMITS.settings.bytes)
         throw invalidArchiveError(`The archive's ${name} is too large for a snapshot.`);
     const hash = createHash("sha256");
     const chunks: Buffer[] = [];

@@ -8,9 +8,6 @@ import { tryParseJson } from "../../../shared/json";
 export const MEMBERS = ["meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed"] as const;
 export type MemberName = (typeof MEMBERS)[number];
 
-/** The size limit for members that are held in memory, which is every member except `state.bin`. */
-export const MAX_SMALL_MEMBER_BYTES = 1024 * 1024;
-
 export interface Member {
     readonly size: number;
     /** The SHA-256, in lower-case hexadecimal. */

@@ -23,7 +23,6 @@ export async function visit(
             body,
             agent: createAgent(url, { caPem }),
             timeoutMs: 60_000,
-            maxResponseBytes: 1e6,
             headers: {
                 Cookie: await cookies.getCookieString(url.href),
                 "Content-Type": "application/x-www-form-urlencoded",

@@ -7,6 +7,5 @@ export const SAVED_FORMS = {
     "UTF-8 with CRLF": (text) => Buffer.from(withCrlf(text)),
     "UTF-8 with a mark and CRLF": (text) => Buffer.from(`\uFEFF${withCrlf(text)}`),
     "UTF-16 with a mark and CRLF": (text) => Buffer.from(`\uFEFF${withCrlf(text)}`, "utf16le"),
-    "UTF-16 without a mark": (text) => Buffer.from(text, "utf16le"),
     "big-endian UTF-16": (text) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16(),
 } as const satisfies Record<string, (text: string) => Buffer>;

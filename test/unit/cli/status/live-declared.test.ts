@@ -18,7 +18,7 @@ async function update(program: () => void, before: State = new Map()): Promise<S
 
 function exportState(state: State) {
     const resources = [...state.values()].map((each) => ({ ...each, custom: each.isCustom }));
-    return parseStateDetails(JSON.stringify({ deployment: { resources } }), "state", true).state.resources;
+    return parseStateDetails(JSON.stringify({ deployment: { resources } }), "state").state.resources;
 }
 
 /** Changes an output as a refresh does after a change by hand. */

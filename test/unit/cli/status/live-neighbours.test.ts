@@ -20,6 +20,6 @@ test.each([
     const resources = ["pulumi:pulumi:Stack", own].map((type) => {
         return { urn: `urn:pulumi:prod::platform::${type}::it`, type, custom: type === own, outputs };
     });
-    const { state } = parseStateDetails(JSON.stringify({ deployment: { resources } }), "the state", true);
+    const { state } = parseStateDetails(JSON.stringify({ deployment: { resources } }), "the state");
     expect(state.resources).toMatchObject([{ type: own, outputs }]);
 });

@@ -32,7 +32,7 @@ beforeAll(async () => {
         new outscale.ApiAccessPolicy("policy", {}, { dependsOn: audited });
     });
     expect(error).toBeUndefined();
-    resources = parseStateDetails(stack.export(), "the export", true).state.resources;
+    resources = parseStateDetails(stack.export(), "the export").state.resources;
     deployed = { ...account.snapshot(), ...stack.state.accounts.get("") };
     account.restore(deployed);
     emulator = await startOutscaleEmulator({ account, sourceAddress: OUTSIDE });

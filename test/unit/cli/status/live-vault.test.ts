@@ -224,7 +224,7 @@ describe("VaultPki", () => {
     ];
     const mounts = {
         own: [declare(AUTH_MOUNT, "", { path: "approle", accessor: "ours" })],
-        retained: [declare(AUTH_MOUNT, "", { path: "approle", accessor: "ours" }, { isRetained: true })],
+        retained: [declare(AUTH_MOUNT, "", { path: "approle", accessor: "ours" }, { retainOnDelete: true })],
         shared: [],
     };
     const SECRET_IDS = "GET auth/approle/role/Signer/secret-id";

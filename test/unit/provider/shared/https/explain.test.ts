@@ -7,7 +7,6 @@ test.each([false, true])("names the system's store, unless only one CA is truste
         reason: "untrustedServer",
         systemCode: undefined,
         proxy: undefined,
-        limitBytes: undefined,
     } as const;
     const { remedy } = explainFailure(failure, "sso.example.org", () => ({ why: "", remedy: "", isPinned }));
     expect(remedy.includes("NODE_USE_SYSTEM_CA=1")).toBe(!isPinned);

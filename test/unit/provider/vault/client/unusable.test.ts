@@ -15,7 +15,7 @@ test("a key that TLS cannot use is refused before any call", async () => {
 });
 
 test("an oversized answer is not asked for again", async () => {
-    vault.answer({ "GET sys/health": Buffer.alloc(40 * 1024 * 1024) });
+    vault.answer({ "GET sys/health": Buffer.alloc(65 * 1024 * 1024) });
     const client = createVaultClient(vault.target, undefined);
     await expect(client.call("GET", "sys/health", anySchema)).rejects.toMatchObject({ reason: "tooLarge" });
     client.close();
