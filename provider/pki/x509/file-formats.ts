@@ -176,14 +176,9 @@ function decodeBlock(block: string, options: FileOptions): readonly string[] {
             "The PEM block is cut short, or its BEGIN or END line is damaged.",
             "Copy each certificate completely, with five hyphens on each side of both lines.",
         );
-    if (!block.includes(TRUSTED)) return unpackCertificates(decodePem(block, PEM_KIND));
-    if (options.isLocal === true && options.isPlainOnly !== true)
+    if (options.isLocal === true && options.isPlainOnly !== true && block.includes(TRUSTED))
         return [encodePem(TRUSTED, decodePem(block, { ...PEM_KIND, labels: [TRUSTED] }))];
-    throw invalidInput(
-        undefined,
-        "It is a TRUSTED CERTIFICATE, OpenSSL's own format.",
-        "Convert it: `openssl x509 -in FILE -out certificate.pem`. That reads only the first certificate, so split a bundle first.",
-    );
+    return unpackCertificates(decodePem(block, PEM_KIND));
 }
 
 /** Tells PKCS#7 from a certificate by its content, because Microsoft's CA labels both as CERTIFICATE. */

@@ -10,6 +10,9 @@ import { LIMITS, tooLargeError } from "../../shared/input/limits";
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END ([A-Z0-9 ]+)-----/;
 
+const TRUSTED_REMEDY =
+    "Convert OpenSSL's own format: `openssl x509 -in FILE -out certificate.pem`. That reads only the first certificate, so split a bundle first.";
+
 /** A type of PEM block: its accepted labels (RFC 7468), and its name in messages. */
 export interface PemKind {
     readonly labels: readonly string[];
@@ -55,7 +58,13 @@ export function decodePem(text: string, kind: PemKind, property?: string): Buffe
     if (label === undefined || label !== endLabel) {
         throw pemError("The PEM block is cut short or malformed.");
     }
-    if (!kind.labels.includes(label)) throw pemError(`Expected a ${kind.noun}, but found ${label}.`);
+    if (!kind.labels.includes(label)) {
+        const isConvertible = label === "TRUSTED CERTIFICATE" && kind.labels.includes("CERTIFICATE");
+        throw pemError(
+            `Expected a ${kind.noun}, but found ${label}.`,
+            isConvertible ? TRUSTED_REMEDY : undefined,
+        );
+    }
     if (content.includes("\\n")) {
         throw pemError('The line breaks are written as the two characters "\\n".', "Use real line breaks.");
     }

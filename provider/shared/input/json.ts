@@ -13,6 +13,11 @@ export interface JsonOptions {
     readonly mayRepeat?: (path: JSONPath) => boolean;
 }
 
+const REMEDIES: Readonly<Record<string, string>> = {
+    InvalidCommentToken: "Remove the comment: JSON has none.",
+    InvalidEscapeCharacter: "Write each backslash twice: \\\\.",
+};
+
 /**
  * `subject` names the input in errors, such as "The file a.json".
  * @throws InputRefused for a syntax error, a duplicate key, or too deep nesting
@@ -27,6 +32,13 @@ export function parseJson(content: string, subject: string, options: JsonOptions
         if (open.push(new Set()) > MAX_DEPTH) throw tooDeepError(subject);
     };
     const leave = (): void => void open.pop();
+    let separator = { offset: 0, line: 0, column: 0 };
+    const syntaxError = ({ line, column }: Omit<typeof separator, "offset">, remedy: string): InputRefused =>
+        new InputRefused(
+            subject,
+            `is not valid JSON: syntax error at line ${line + 1}, column ${column + 1}`,
+            remedy,
+        );
     visit(
         text,
         {
@@ -39,12 +51,18 @@ export function parseJson(content: string, subject: string, options: JsonOptions
                     throw duplicateKeyError(subject, options.hideKeys ? undefined : key, line + 1);
                 open.at(-1)?.add(key);
             },
+            onSeparator: (_character, offset, _length, line, column) =>
+                (separator = { offset, line, column }),
             onError: (code, offset, _length, line, column) => {
                 const fault = printParseErrorCode(code);
                 if (offset === start && fault !== "InvalidCommentToken")
                     throw new InputRefused(subject, "is not JSON", options.remedy);
-                const reason = `is not valid JSON: syntax error at line ${line + 1}, column ${column + 1}`;
-                throw new InputRefused(subject, reason, `Correct it there (${fault}).`);
+                if (
+                    /[}\]]/.test(text.charAt(offset)) &&
+                    text.slice(separator.offset, offset).trimEnd() === ","
+                )
+                    throw syntaxError(separator, "Remove the comma after the last item.");
+                throw syntaxError({ line, column }, REMEDIES[fault] ?? `Correct it there (${fault}).`);
             },
         },
         { disallowComments: true },

@@ -79,7 +79,11 @@ describe("a client certificate in another form", () => {
 
     for (const [form, tool] of Object.entries({ trusted: "x509", pkcs12: "pkcs12" })) {
         it(`${form}: the certificate is converted`, () => {
-            run(remedyOf(() => resolve(form, "own.key")), tool, form);
+            run(
+                remedyOf(() => resolve(form, "own.key")),
+                tool,
+                form,
+            );
             const { certificate } = resolve("certificate.pem", "own.key");
             assert.deepEqual(certificate, resolve("own.pem", "own.key").certificate);
             rmSync(at("certificate.pem"));
@@ -88,15 +92,25 @@ describe("a client certificate in another form", () => {
 
     for (const [form, tool] of Object.entries({ "key-der": "pkey", pkcs12: "pkcs12" })) {
         it(`${form}: the key is converted`, () => {
-            run(remedyOf(() => resolve("own.pem", form)), tool, form);
+            run(
+                remedyOf(() => resolve("own.pem", form)),
+                tool,
+                form,
+            );
             assert.ok(resolve("own.pem", "key.pem").certificate);
             rmSync(at("key.pem"));
         });
     }
 
     it("line breaks that are written as two characters are refused", () => {
-        assert.match(remedyOf(() => resolve("own.pem.one-line", "own.key")), /real line breaks/);
-        assert.match(remedyOf(() => resolve("own.pem", "own.key.one-line")), /real line breaks/);
+        assert.match(
+            remedyOf(() => resolve("own.pem.one-line", "own.key")),
+            /real line breaks/,
+        );
+        assert.match(
+            remedyOf(() => resolve("own.pem", "own.key.one-line")),
+            /real line breaks/,
+        );
     });
 
     it("UTF-16 is read as it is", () => {

@@ -6,6 +6,7 @@ import { listLiveFindings } from "../../../../cli/status/live-findings";
 import { createNodeCertificate } from "../../../../cli/vault/snapshot/drill/certificate";
 import {
     ENCRYPTED_VALUE,
+    parseStateDetails,
     type ExportedResource,
     type StateDetails,
 } from "../../../../provider/engine/exported-state";
@@ -37,7 +38,9 @@ const ALIAS = "vault:identity/groupAlias:GroupAlias";
 async function check(type: string, children: ExportedResource[], script: Script, beside: ExportedResource[]) {
     vault.answer(script);
     const parent = toUrn(`portcullis:index:${type}`);
-    const resources = [...children.map((child) => ({ ...child, parent })), ...beside];
+    const stored = [...children.map((child) => ({ ...child, parent })), ...beside];
+    const deployment = { resources: stored.map((each) => ({ ...each, custom: true })) };
+    const { resources } = parseStateDetails(JSON.stringify({ deployment }), "state.json").state;
     const findings = await runChecks(resources, { VAULT_ADDR: vault.plainAddress, VAULT_TOKEN: "token" });
     const { state, text, additions = [], unchecked = [] } = findings.get("it drift") ?? {};
     return [
@@ -121,7 +124,7 @@ describe("VaultAccess", () => {
             "a group that the stack only reads",
             listAliases("ours"),
             /^attention/,
-            [declare(ALIAS, "extra", {}, { isExternal: true })],
+            [declare(ALIAS, "extra", {}, { external: true })],
         ],
         [
             "longer tokens",

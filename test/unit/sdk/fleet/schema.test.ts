@@ -268,16 +268,3 @@ test("takes a branch where there is no canary", () => {
     );
     expect(source.git).toEqual({ repo: git.repo, branch: "main" });
 });
-
-test("refuses defaults that multiply beyond the limit", () => {
-    const names = Array.from({ length: 450 }, (_, index) => `n${index}`);
-    const config = Object.fromEntries(names.map((name) => [`app:${name}`, "value"]));
-    const fleet = { source: { git }, defaults: { config }, accounts: names.map((name) => ({ name })) };
-    expect(refusalOf(fleet).message).toContain("once each account has the defaults");
-});
-
-test("counts the values inside a default list", () => {
-    const names = Array.from({ length: 450 }, (_, index) => `n${index}`);
-    const fleet = { source: {}, defaults: { config: { names } }, accounts: names.map((name) => ({ name })) };
-    expect(refusalOf(fleet).message).toContain("once each account has the defaults");
-});

@@ -56,7 +56,7 @@ test("is a provider by SAML, roles with their rights, a guard, and an anchor tha
                 path: "/platform/",
                 description: "d",
                 permissionsBoundary: "arn:b",
-                inlinePolicies: { all: { Version: "2012-10-17" }, text: "{}" },
+                inlinePolicies: { all: { Version: "2012-10-17" }, text: "\uFEFF{}" },
                 formerNames: ["ops"],
             },
         },
@@ -211,8 +211,23 @@ describe("refused, all faults at once", () => {
         ],
         [
             "policies that are too long together",
-            role({ inlinePolicies: { a: "x".repeat(6_000), b: { long: "x".repeat(6_000) } } }),
+            role({ inlinePolicies: { a: `"${"x".repeat(5_998)}"`, b: { long: "x".repeat(6_000) } } }),
             [/^roles\["a"\]\.inlinePolicies: .* total 12011 characters/],
+        ],
+        [
+            "a policy that is no JSON, and policies in UTF-16 and Latin-1 that were read as UTF-8",
+            role({
+                inlinePolicies: {
+                    a: '{\n"Sid": secret}',
+                    b: Buffer.from("\uFEFF{}", "utf16le").toString(),
+                    c: Buffer.from('{"Sid":"é"}', "latin1").toString(),
+                },
+            }),
+            [
+                /"a" is not valid JSON: syntax error at line 2, (?!.*secret)/,
+                /"b" is not UTF-8.*PowerShell/,
+                /"c" is not UTF-8.*Latin-1/,
+            ],
         ],
         [
             "a guard that Organizations does not take",

@@ -240,7 +240,7 @@ describe("is refused, without a word of its content", () => {
     test("nesting that no parser follows", () => {
         const deep = "[".repeat(200_000) + "]".repeat(200_000);
         expect(refusal(`{"a": ${deep}}`).problem).toMatch(
-            /the limit of 100 levels; nothing has been written\.$/,
+            /the limit of 500 levels; nothing has been written\.$/,
         );
     });
 });

@@ -106,7 +106,7 @@ describe("decodeCertificatePem", () => {
             (_, body) => wrap(Buffer.concat([Buffer.from(body, "base64"), Buffer.of(0)]).toString("base64")),
             /not an X\.509 certificate/,
         ],
-        ["too much", (pem) => pem + " ".repeat(300_000), /too long/],
+        ["too much", (pem) => pem + " ".repeat(2 ** 24), /larger than 16 MB/],
     ])("refuses %s", (_title, mangle, message) => {
         const text = mangle(made.pem, body, made.key);
         const error = refusal(text);

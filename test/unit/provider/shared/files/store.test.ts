@@ -88,7 +88,9 @@ describe("a file that cannot be ours", () => {
         expect((await refusal(create())).problem).toMatch(/cannot be looked up \(ENOTDIR\)/);
         rmSync(join(home, ".osc"));
         put(CONFIG, Buffer.from([0x22, 0xff, 0x22]));
-        expect((await refusal(create())).problem).toMatch(/is not UTF-8 text; nothing has been written\.$/);
+        expect((await refusal(create())).problem).toMatch(
+            /is not UTF-8 text, but perhaps Latin-1 .*; nothing has been written\.$/,
+        );
         put(CONFIG, '{"a": HIDDEN}');
         expect((await refusal(create())).problem).toMatch(
             /not valid JSON: syntax error at line 1, column \d+; nothing has been written/,

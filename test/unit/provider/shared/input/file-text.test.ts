@@ -22,7 +22,10 @@ const NOT_UTF8 = {
 };
 
 describe.each([
-    ["readFileText", (path: string, limit?: Limit) => Promise.resolve().then(() => readFileText(path, limit))],
+    [
+        "readFileText",
+        (path: string, limit?: Limit) => Promise.resolve().then(() => readFileText(path, limit)),
+    ],
     ["readFileTextAsync", readFileTextAsync],
 ])("%s", (_name, read) => {
     test.each(Object.entries(SAVED_FORMS))("decodes %s", async (_form, save) => {

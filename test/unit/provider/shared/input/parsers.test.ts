@@ -50,13 +50,13 @@ describe("JSON", () => {
     });
 
     test.each([
-        ['{\n "a": 1,\n}', "syntax error at line 3, column 1. Correct it there (PropertyNameExpected)."],
-        ['[\n "C:\\secret"]', "syntax error at line 2, column 2. Correct it there (InvalidEscapeCharacter)."],
+        ['{\n "a": 1,\n}', "syntax error at line 2, column 8. Remove the comma after the last item."],
+        ['[\n "C:\\secret"]', "syntax error at line 2, column 2. Write each backslash twice"],
         ['{"a": "secret"', "CloseBraceExpected"],
         ['{"a": {"b": 1,\n"\\u0062": "secret"}}', 'has a duplicate key "b" at line 2'],
         ["-----BEGIN secret", "It is not JSON."],
         ['{"a": secret}', "syntax error at line 1, column 7"],
-        ["// secret\n{}", "InvalidCommentToken"],
+        ["// secret\n{}", "Remove the comment"],
         ["\uFEFF \n", "It is empty."],
         [nest(501), "the limit of 500 levels"],
         [nest(1_000_000), "the limit of 500 levels"],
