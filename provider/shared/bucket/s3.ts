@@ -2,7 +2,7 @@
 import type * as S3 from "@aws-sdk/client-s3";
 import type { Readable } from "node:stream";
 import { connectToS3, toStoreError, type S3Connection, type S3Location } from "./connection";
-import { type ObjectStore, type StoredObject, type Upload } from "./store";
+import type { ObjectStore, StoredObject, Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
 import { withUnsignedPayload } from "./unsigned-payload";
 import { LIMITS } from "../input/limits";

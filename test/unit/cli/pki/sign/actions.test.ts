@@ -25,6 +25,7 @@ import { parseRevocationList, readSerialNumber } from "../../../../../provider/p
 import { authority, DAY, daysFromNow, NOW, SERVER_AUTH } from "../../../../support/pki/certificates";
 import { makeTiers, signerOf, type Tiers } from "../../../../support/pki/tiers";
 import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
+import { signList as buildList } from "../../../../support/pki/lists";
 
 const PASSPHRASE = "correct-horse-battery-staple";
 const KEY_CERT_SIGN = 32;
@@ -303,6 +304,14 @@ describe("sign crl", () => {
             Object.assign(new Error("full"), { code: "ENOSPC" }),
         );
         await expectRefusal(() => sign({ revokeSerial: ["BEEF"] }), "cannot be written (ENOSPC)");
+    });
+
+    it("renews a list of 1.4 MB", async () => {
+        const serialNumbers = Array.from({ length: 30_000 }, (_, index) => 2n ** 126n + BigInt(index));
+        const der = Buffer.from(await buildList(tiers.root, serialNumbers), "base64");
+        fs.writeFileSync(at("root.crl"), encodePem("X509 CRL", der));
+        await sign({ revokeSerial: ["BEEF"] });
+        expect(parseRevocationList(read("root.crl"), "list").entries.size).toBe(30_001);
     });
 
     it("continues the list, with its revocations", async () => {

@@ -95,6 +95,7 @@ test("is a provider by SAML, roles with their rights, a guard, and an anchor tha
         name: "all",
         policy: '{"Version":"2012-10-17"}',
     });
+    expect(inputsOf(found, "keycloak-deployer-text-policy").policy).toBe("{}");
     const { reader } = made.roles;
     expect(await settled(reader?.samlAttribute ?? pulumi.output(""))).toBe(
         `arn:aws:iam::123456789012:role/reader,${PROVIDER}`,

@@ -54,7 +54,7 @@ test.each<[string, () => Change]>([
         "trustedRoots[0]: It contains a private key",
         () => ({ trustedRoots: [tiers.root.key + tiers.root.pem] }),
     ],
-    ["larger than 4 MB", () => ({ trustedRoots: ["-".repeat(4 * 1024 * 1024 + 1)] })],
+    ["larger than 16 MB", () => ({ trustedRoots: ["-".repeat(16 * 1024 * 1024 + 1)] })],
     ["key is missing", () => ({ intermediate: {} })],
     [
         "cannot be combined",

@@ -31,8 +31,8 @@ test("an object that is denied is not missing", async () => {
 });
 
 test("a text beyond the limit is refused", async () => {
-    const store = await openAnswering("x".repeat(1_048_577));
-    await expect(store.getText("manifest")).rejects.toThrow("more than 1048576 bytes");
+    const store = await openAnswering("x".repeat(16_777_217));
+    await expect(store.getText("manifest")).rejects.toThrow("more than 16777216 bytes");
 });
 
 test("no part is sent without an upload id", async () => {

@@ -67,7 +67,7 @@ describe("reading", () => {
             /a PGP public key, found a private key/,
         ],
         ["a key of version 3", Buffer.from([0xc6, 0x02, 3, 0]).toString("base64"), /version: 3/],
-        ["a whole disk", "A".repeat(600_000), /too long/],
+        ["a whole disk", "A".repeat(17_000_000), /larger than 16 MB/],
     ])("%s is refused, without any of it", (_name, text, problem) => {
         const error = refusal(text);
         expect(error.code).toBe("InvalidInput");

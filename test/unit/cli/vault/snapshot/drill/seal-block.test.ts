@@ -106,7 +106,6 @@ describe("refused, with nothing of the content in the error:", () => {
         ["a setting twice", 'seal "awskms" { x = 1 x = 2 }', /sets x twice/],
         ["Shamir's", 'seal "shamir" { }', /does not unseal by itself/],
         ["one that is disabled", 'seal "awskms" { disabled = "true" }', /does not unseal by itself/],
-        ["one that is far too long", AWSKMS + " ".repeat(70_000), /does not begin/],
     ])("%s", (_what, text, why) => {
         const parse = () => parseSeal(text);
         expect(parse).toThrow(why);

@@ -214,7 +214,7 @@ describe("the members", () => {
         ],
         [
             "a vast seal",
-            { change: withContent("SHA256SUMS.sealed", Buffer.alloc(1024 * 1024 + 1)) },
+            { change: withContent("SHA256SUMS.sealed", Buffer.alloc(16 * 1024 * 1024 + 1)) },
             /too large for a snapshot/,
         ],
         ["another size", { meta: { Size: 6 } }, /has 5 bytes, but its meta\.json says 6/],
