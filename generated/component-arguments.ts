@@ -174,7 +174,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         plain: true,
                         remedy: "Give the name in accessKeys of the key that it signs with, or { accessKeyId, secretKey }.",
                     },
-                    client: { kind: "text", values: ["osc-cli", "sdk"] },
+                    client: { kind: "text", values: ["sdk"] },
                     path: { kind: "text" },
                     region: { kind: "text" },
                     endpoint: { kind: "text" },

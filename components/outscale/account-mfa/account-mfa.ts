@@ -75,9 +75,9 @@ export class AccountMfa extends Component {
         super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(name, args, opts));
         validateComponentOptions(this, name, opts);
         const settings = this.parseArgs(args, accountSchema);
-        // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
-        const savedOutputs = readSavedOutputs(this);
         const context = this.createChildContext(settings);
+        // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
+        const savedOutputs = readSavedOutputs(this, context.readChildren);
         const hints = buildSavedOutputHints(this, context, Object.keys(settings.clients), opts, savedOutputs);
 
         const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);

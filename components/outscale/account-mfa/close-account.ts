@@ -13,9 +13,8 @@ import { HIDE_DIFFS, UNPROTECTED } from "./options";
 import { withHints } from "./hints";
 import { SAVED_PROPERTY_ARGS } from "./outputs/saved-outputs";
 import type { Plan } from "./plan";
-import { listDefaultRules, isAuthorityManaged, usesClientNames, toPlannedRule } from "./rules";
+import { listDefaultRules, toPlannedRule } from "./rules";
 import type { Setup } from "./setup";
-import type { AccountSettings } from "./schema";
 
 type CreatedRule = PlannedRuleArgs & { readonly name: string; readonly ruleId: pulumi.Output<string> };
 
@@ -24,7 +23,7 @@ type CreatedRule = PlannedRuleArgs & { readonly name: string; readonly ruleId: p
  * resource to the component's ApiAccessPlan. Hints are extra inputs for the provider that are never stored.
  */
 export function createAccessRules(
-    { name, args, authorities }: Setup,
+    { name, authorities }: Setup,
     plan: Plan,
 ): { readonly caIds: pulumi.Output<string>[]; readonly rules: readonly CreatedRule[] } {
     const opts = { ...plan.childOpts, ...UNPROTECTED };
@@ -47,8 +46,7 @@ export function createAccessRules(
             replaceToNarrow: true,
             plan: name,
         };
-        const namesClientsByDefault = isOnlyClientsByDefault(args) && usesClientNames(rule);
-        const hints = { component: name, part: rule.name, namesClientsByDefault };
+        const hints = { component: name, part: rule.name };
         const resource = new ApiAccessRule(`${name}-${rule.suffix}`, withHints(inputs, hints), opts);
         return { ...toPlannedRule(rule), ruleId: resource.id };
     });
@@ -84,10 +82,7 @@ export function retireDefaultRules(
     };
     const rulesToRetire = listDefaultRules(args).filter((rule) => !rule.isKept);
     return rulesToRetire.map(({ suffix, criteria }) => {
-        const inputs = withHints(
-            { ...criteria, ...sharedInputs },
-            { component: name, part: suffix, operators: operator.alternatives },
-        );
+        const inputs = withHints({ ...criteria, ...sharedInputs }, { component: name, part: suffix });
         return new RetiredApiAccessRule(`${name}-${suffix}`, inputs, opts);
     });
 }
@@ -97,7 +92,7 @@ export function retireDefaultRules(
  * resources of a removed authority only after this proof has passed (docs/adr/0004).
  */
 export function createFinalProof(
-    { name, args, parent, operator }: Setup,
+    { name, args, parent }: Setup,
     plan: Plan,
     rules: readonly CreatedRule[],
     firstProof: ApiAccessProof,
@@ -111,13 +106,6 @@ export function createFinalProof(
         ...(args.knownRules === undefined ? {} : { knownRules: args.knownRules }),
         restores: retired.map(({ restores }) => restores),
     };
-    const namesClientsByDefault = isOnlyClientsByDefault(args);
-    const hints = { component: name, operators: operator.alternatives, namesClientsByDefault };
     const opts = { parent, dependsOn: [firstProof, ...retired], ...HIDE_DIFFS };
-    return new ApiAccessProof(`${name}-settled`, withHints(inputs, hints), opts);
-}
-
-/** Whether the rules of the component's own CA admit only declared clients because `onlyClients` is not set. */
-function isOnlyClientsByDefault(args: AccountSettings): boolean {
-    return args.onlyClients === undefined && isAuthorityManaged(args);
+    return new ApiAccessProof(`${name}-settled`, withHints(inputs, { component: name }), opts);
 }

@@ -13,8 +13,6 @@ import type { AccountSettings } from "./schema";
 export interface Operator {
     /** The operator's certificates, newest first; undefined if Pulumi has no client's private key. */
     readonly credentials: Client["credentials"];
-    /** The certificates of all clients that tie for the best rank. Absent if the user has set `operator`. */
-    readonly alternatives?: readonly pulumi.Output<string>[];
     /** The operator's name, if every rule lists only other common names. */
     readonly refusedName?: string;
 }
@@ -63,16 +61,15 @@ function chooseDefaultOperator(
     const [best] = candidates;
     if (best === undefined) return { credentials: undefined };
     const tiedClients = candidates.filter(({ rank }) => rank === best.rank).map(({ client }) => client);
-    const alternatives = tiedClients.map(({ certificatePem }) => certificatePem);
     const refusal = best.rank === RANK.fromNowhere && { refusedName: best.client.name };
     if (tiedClients.length === 1 || !canRunProviders())
-        return { credentials: best.client.credentials, alternatives, ...refusal };
+        return { credentials: best.client.credentials, ...refusal };
     // Among tied clients, keep the operator of the last deployment.
     const chosenCredentials = savedOutputs.then((outputs) => {
         const previousName = findLastOperator(outputs);
         return (tiedClients.find(({ name }) => name === previousName) ?? best.client).credentials ?? [];
     });
-    return { credentials: pulumi.output(chosenCredentials), alternatives, ...refusal };
+    return { credentials: pulumi.output(chosenCredentials), ...refusal };
 }
 
 /** A Pulumi output may turn out to be any value. */

@@ -39,14 +39,11 @@ export interface Plan {
 }
 
 /** Declares the plan. Other resources find it by name, and read its protected identities and client certificates. */
-export function createPlan(setup: Setup, componentHints: HintArgs, readChildren: ReadChildren): Plan {
+export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChildren): Plan {
     const { name, args, parent, authorities, clients, operator } = setup;
     // The operator is the client that Pulumi authenticates as.
     const { credentials } = operator;
     const certificateArgs = credentials === undefined ? {} : { clientCertificates: credentials };
-    // Hints are extra inputs of a child resource that describe the component to the provider. They are never stored.
-    // `operator.alternatives` holds the certificates of all clients that could be the operator.
-    const hints = { ...componentHints, operators: operator.alternatives };
     const protectedIdentities = buildProtectedIdentities(args.protect, clients, authorities);
     const managedRules = buildManagedRules(args, authorities.accepted, clients);
     const defaultRules = listDefaultRules(args);

@@ -68,7 +68,7 @@ export function createAccessKeys(
  * steps wait for the new keys, and for the last check that the access rules do not lock the operator out.
  */
 export function requireTrustedSession(
-    { name, args, operator }: Setup,
+    { name, args }: Setup,
     { childOpts, certificateArgs }: Plan,
     baseline: SessionBaseline | undefined,
     keys: ReadonlyMap<string, AccessKey>,
@@ -78,7 +78,7 @@ export function requireTrustedSession(
     const { maxAccessKeyExpiration, expire, remove } = args.trustedSession;
     // A destroy deletes the audit and the policy while the account still requires a client certificate. Both resources
     // therefore store a copy of the certificates that Pulumi presents.
-    const certificates = withHints(certificateArgs, { component: name, operators: operator.alternatives });
+    const certificates = withHints(certificateArgs, { component: name });
     const dependsOn = [...childOpts.dependsOn, lockoutCheck, ...keys.values()];
     const auditArgs = {
         maxAccessKeyExpiration,

@@ -40,7 +40,7 @@ import {
 export interface KeyAuditState extends KeyAuditInputs {
     /** The account's keys (without secrets) and policy, as they were before this resource changed anything. */
     readonly found: AccountRecord;
-    /** The keys in `found` and `blocking` that still existed at the last audit. Older releases did not store them. */
+    /** The keys in `found` and `blocking` that still existed at the last audit. Read them with `storedAuditSchema`. */
     readonly keys?: readonly OwnedKey[] | undefined;
     /** The keys that prevent the account from enabling a trusted session or the maximum key lifetime. */
     readonly blocking: readonly BlockingKey[];

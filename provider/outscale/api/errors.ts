@@ -4,8 +4,7 @@ import type { CallName } from "./calls";
 import { classifyRefusal } from "./refusal-kind";
 
 export interface OutscaleErrorFields {
-    /** The last four are never called, but programs of 0.4.0 and earlier may name them. */
-    readonly call: CallName | "CreateUser" | "DeleteUser" | "ReadVms" | "UpdateUser";
+    readonly call: CallName;
     /** The HTTP status. */
     readonly status: number;
     /** The service's own code, for example `14`. */
@@ -23,7 +22,7 @@ export interface OutscaleErrorFields {
 
 /** The service answered with an error. */
 export class OutscaleError extends PortcullisError {
-    public readonly call: OutscaleErrorFields["call"];
+    public readonly call: CallName;
     public readonly status: number;
     public readonly apiCode: string | undefined;
     public readonly apiType: string | undefined;

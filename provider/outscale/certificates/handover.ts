@@ -1,5 +1,6 @@
 /** Says who must get a new certificate, and finds the changes that end an earlier one before its holder has switched. */
 import { z } from "zod";
+import { parseValidItems } from "../../engine/declarations";
 import { formatConfirmation } from "../../pki/clients/earlier";
 import {
     findDeadline,
@@ -117,6 +118,26 @@ export function findUnconfirmedLosses(
             ) ?? later.at(-1);
         return next ? [{ ...next, lost: lost.map(({ serialNumber }) => serialNumber) }] : [];
     });
+}
+
+/**
+ * Finds the same for the clients outside `protect`, where a rule `before` admits any common name. The default of
+ * `onlyClients` narrows such a rule, although the program asks for no change.
+ */
+export function findUnlistedNames(
+    certificates: UpdatedList,
+    before: readonly CertificateRule[],
+    protect: unknown,
+    now: Date,
+): readonly UnconfirmedLoss[] {
+    const widen = (rules: readonly CertificateRule[]) =>
+        rules.filter(({ issuers }) => issuers.length > 0).map((rule) => ({ ...rule, ipRanges: [] }));
+    const protectedNames = parseValidItems(identitySchema, protect).map(({ name }) => name);
+    const others = certificates.list
+        .filter(({ holder, status }) => status === "current" && !protectedNames.includes(holder))
+        .map(({ holder }) => ({ name: holder }));
+    const open = widen(before).filter(({ cns }) => cns.length === 0);
+    return findUnconfirmedLosses({ ...certificates, rules: widen(certificates.rules) }, open, others, now);
 }
 
 export function formatUnconfirmedLosses(successors: CertificateList, token: string): string {

@@ -4,54 +4,19 @@ import { parseResources, type AccessPart, type StoredResource } from "../../engi
 import { listHistoryPems } from "../../pki/clients/earlier";
 import {
     describeHistory,
-    listedCertificateSchema,
     mergeHistories,
-    readAuthorityId,
     type CertificateList,
     type ListedCertificate,
 } from "../../pki/clients/history";
 import { getCertificateLabel, type StoredClient } from "../../pki/clients/stored-clients";
-import { fingerprintSha1 } from "../../pki/x509/pem";
-import { holderSchema, type Holder } from "../plan/access-summary";
 import { PLAN_TOKEN, PROOF_TOKEN } from "../plan/plan-inputs";
-
-const listSchema = z.array(listedCertificateSchema).optional();
-export const storedPlanSchema = z.object({
-    certificateList: listSchema,
-    secretSummary: z.object({ certificateList: listSchema }).optional().catch(undefined),
-    /** When the rules stopped accepting each refused certificate, by serial number. */
-    refusedSince: z.record(z.string(), z.string()).catch({}),
-    holders: z.array(holderSchema).default([]),
-    left: z.array(holderSchema).catch([]),
-});
-type StoredPlan = z.output<typeof storedPlanSchema>;
+import { readPlanList, storedPlanSchema, type StoredPlan } from "../upgrade-state";
 
 /** `certificatePem` is either a certificate, or its key in `certificates`: see stored-certificates.ts. */
 const protectionSchema = z.object({
     protect: z.array(z.object({ name: z.string(), certificatePem: z.string().optional() })).default([]),
     certificates: z.record(z.string(), z.string()).default({}),
 });
-
-/** Returns the plan's list. An older release, like a plain plan, has only each holder's end. */
-export function readPlanList(
-    plan: Omit<StoredPlan, "refusedSince">,
-    authorityPems: readonly string[],
-): CertificateList {
-    const list = plan.secretSummary?.certificateList ?? plan.certificateList;
-    if (list !== undefined) return list;
-    const ids = new Map(authorityPems.map((pem) => [fingerprintSha1(pem), readAuthorityId(pem)]));
-    const convert = (holders: readonly Holder[], status: ListedCertificate["status"]): CertificateList =>
-        holders.map(({ name, commonName, issuer, until = "" }) => ({
-            holder: name,
-            serialNumber: "",
-            keyFingerprint: "",
-            notAfter: until,
-            commonName,
-            ...(issuer !== undefined && { issuer: ids.get(issuer) ?? issuer }),
-            status,
-        }));
-    return [...convert(plan.left, "removed"), ...convert(plan.holders, "current")];
-}
 
 export interface StoredList {
     readonly list: CertificateList;
@@ -74,7 +39,8 @@ export function readStoredList(
 ): StoredList {
     const live = resources.filter(({ isPendingDelete }) => isPendingDelete !== true);
     const plans = parseResources(live, PLAN_TOKEN, storedPlanSchema);
-    const known = plans.parsed.flatMap(({ state }) => readPlanList(state, authorityPems));
+    const states = plans.parsed.flatMap(({ state }) => state ?? []);
+    const known = states.flatMap((state) => readPlanList(state, authorityPems));
     const current = new Map(
         known.filter(({ status }) => status === "current").map((item) => [item.holder, item]),
     );
@@ -99,7 +65,7 @@ export function readStoredList(
     for (const [name, { serialNumber, issuer }] of current) {
         if (histories.has(name)) continue;
         if (serialNumber !== "" || !isComponent) histories.set(name, []);
-        // An older release's plan lags behind. A client with an issuer there, but without a resource, has been removed.
+        // A plan without a list lags behind. A client with an issuer there, but without a resource, has been removed.
         else if (issuer === undefined)
             histories.set(name, describeHistory(name, [...(protection.pems.get(name) ?? [])], authorityPems));
     }
@@ -113,9 +79,7 @@ export function readStoredList(
     }));
     return {
         list: mergeHistories(known, histories),
-        refusedSince: Object.fromEntries(
-            plans.parsed.flatMap(({ state }) => Object.entries(state.refusedSince)),
-        ),
+        refusedSince: Object.fromEntries(states.flatMap((state) => Object.entries(state.refusedSince))),
         unfinished,
         others,
         unread: [...plans.unread, ...protection.unread, ...masked],

@@ -1,6 +1,6 @@
 /** Brings AccountMfa's list of certificates up to date, during the check of its plan. */
 import { z } from "zod";
-import { UNKNOWN, type UncheckedInputs } from "../../engine/resource";
+import { UNKNOWN } from "../../engine/resource";
 import type { ExportedResource } from "../../engine/exported-state";
 import { findOwner } from "../../engine/stored-resources";
 import { findClientInRun } from "../../pki/clients/client-run";
@@ -17,12 +17,12 @@ import {
 } from "../../pki/clients/history";
 import { readIssuedCertificates } from "../../pki/clients/stored-clients";
 import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
-import { readStack } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";
 import type { SavedOutputs } from "../mfa/saved-outputs";
 import { asArray } from "../plan/api-access-plan";
+import { readPlanList, type StoredPlan } from "../upgrade-state";
 import { markRefused, type CertificateRule } from "./admission";
-import { readPlanList, readStoredList, storedPlanSchema } from "./stored-list";
+import { readStoredList } from "./stored-list";
 
 /** A client as the component declares it. Its certificate is unknown in a preview that updates its resource. */
 const declaredSchema = z.object({
@@ -56,12 +56,12 @@ export function toCertificateRules(rules: unknown, isMade = false): readonly Cer
 export interface ListSources {
     readonly component: string;
     readonly clients: unknown;
-    readonly deployed: readonly ExportedResource[] | undefined;
+    readonly deployed: readonly ExportedResource[];
     readonly inUse: unknown;
     readonly isMade: boolean;
     /** The planned rules, starting with one of the issuing authority. */
     readonly rules: unknown;
-    readonly oldInputs: UncheckedInputs;
+    readonly stored: StoredPlan | null;
     readonly savedOutputs: SavedOutputs | undefined;
 }
 
@@ -76,8 +76,8 @@ export interface UpdatedList {
     readonly departed: CertificateList;
 }
 
-export async function updateCertificateList(sources: ListSources, context: ApiContext): Promise<UpdatedList> {
-    const { component, oldInputs, savedOutputs } = sources;
+export function updateCertificateList(sources: ListSources, context: ApiContext): UpdatedList {
+    const { component, stored: plan, savedOutputs } = sources;
     const clients = z.array(declaredSchema).default([]).parse(sources.clients);
     const rules = toCertificateRules(sources.rules, sources.isMade);
     const plannedPems = asArray(sources.rules).flatMap((rule) => ruleSchema.parse(rule).authorityPems);
@@ -85,9 +85,7 @@ export async function updateCertificateList(sources: ListSources, context: ApiCo
         (pem) => typeof pem === "string",
     );
     const previous =
-        Object.keys(oldInputs).length === 0
-            ? (savedOutputs?.validCertificates ?? [])
-            : readPlanList(storedPlanSchema.parse(oldInputs), authorityPems);
+        plan === null ? (savedOutputs?.validCertificates ?? []) : readPlanList(plan, authorityPems);
     const findStored = (name: string) => findClientInRun(`${component}/${name}`, context.declared);
     const describeClient = ({
         name,
@@ -106,7 +104,7 @@ export async function updateCertificateList(sources: ListSources, context: ApiCo
     };
     const histories = new Map(clients.map((client) => [client.name, describeClient(client)]));
     const leavers = previous.filter(({ status, holder }) => status === "current" && !histories.has(holder));
-    const known = await completeFromState(previous, leavers, { ...sources, authorityPems }, context);
+    const known = completeFromState(previous, leavers, sources, authorityPems);
     const inUse = asArray(sources.inUse).filter((item) => typeof item === "string");
     const merged = applyConfirmations(mergeHistories(followRenames(known, histories), histories), inUse);
     const horizon = findHorizon(
@@ -116,9 +114,9 @@ export async function updateCertificateList(sources: ListSources, context: ApiCo
     const list = markRefused(dropExpired(merged, horizon), rules);
 
     const current = list.filter(({ status }) => status === "current");
-    // The first release stored no holders, so the clients' resources have to show that nothing is new.
+    // Without a stored plan, the clients' resources have to show that nothing is new.
     const listed =
-        oldInputs.holders === undefined
+        plan === null
             ? clients.flatMap(({ name }) => describeHistory(name, findStored(name)?.pems ?? []))
             : previous;
     const finished = savedOutputs === undefined ? [] : (savedOutputs.validCertificates ?? listed);
@@ -158,16 +156,16 @@ function followRenames(known: CertificateList, clients: Histories): CertificateL
     );
 }
 
-/** Adds what only the state has: all that an older release left, and what a targeted run issued to a leaver. */
-async function completeFromState(
+/** Adds what only the state has: all that a plan without a list lacks, and what a targeted run issued to a leaver. */
+function completeFromState(
     previous: CertificateList,
     leavers: CertificateList,
-    { component, oldInputs, deployed, authorityPems }: ListSources & { authorityPems: readonly string[] },
-    context: ApiContext,
-): Promise<CertificateList> {
-    const hasList = oldInputs.certificateList !== undefined;
+    { component, stored, deployed }: ListSources,
+    authorityPems: readonly string[],
+): CertificateList {
+    const hasList = stored !== null && stored.certificateList !== null;
     if (hasList && leavers.length === 0) return previous;
-    const own = filterChildren(deployed ?? (await readStack(context)), component);
+    const own = filterChildren(deployed, component);
     const { list } = readStoredList(own, readIssuedCertificates(own).clients, authorityPems);
     if (!hasList)
         return [...list, ...subtractCertificates(previous, list)].filter(({ notAfter }) => notAfter !== "");

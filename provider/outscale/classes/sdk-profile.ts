@@ -5,11 +5,10 @@ import type { PresentedCertificateArgs } from "./shared";
 
 export interface SdkProfileArgs {
     /**
-     * The profile's format. Default: `"sdk"`, for octl, the SDKs, the Terraform provider and this package. `"osc-cli"`
-     * is for the tool that octl has replaced, and gets a warning: octl drops such a profile's certificate and endpoint
-     * whenever it saves the file. osc-cli can also read an `"sdk"` profile that has neither of these.
+     * The profile's format. Default: `"sdk"`, the only one, for octl, the SDKs, the Terraform provider and this package.
+     * osc-cli can read such a profile if it has neither a certificate nor an endpoint.
      */
-    client?: pulumi.Input<"osc-cli" | "sdk">;
+    client?: pulumi.Input<"sdk">;
     /** The profile's name. A change replaces the profile. */
     profile: pulumi.Input<string>;
     /**
@@ -30,13 +29,13 @@ export interface SdkProfileArgs {
     region?: pulumi.Input<string>;
     /**
      * The API endpoint: `https://<host>[:<port>]`, with or without `/api/v1`. Default: OUTSCALE's endpoint for `region`
-     * or, if `region` is unset, the deployment's endpoint. osc-cli uses a custom endpoint for all its services.
+     * or, if `region` is unset, the deployment's endpoint.
      */
     endpoint?: pulumi.Input<string>;
     /**
      * The certificate to present, with its key. Both are written to one file next to the profile file,
-     * `<file>.<profile>.pem` (0600), because osc-cli and osc-sdk-python only read certificates from files. The profile
-     * refers to that file, and it is deleted with the profile. Always encrypted in state. Default: none.
+     * `<file>.<profile>.pem` (0600), because osc-sdk-python only reads certificates from files. The profile refers
+     * to that file, and it is deleted with the profile. Always encrypted in state. Default: none.
      */
     clientCertificate?: pulumi.Input<PresentedCertificateArgs>;
     /**

@@ -2,10 +2,7 @@
  * Describes who gains and loses access in a run of the AccountMfa component. Compares the planned rules with the live
  * account or, offline, with the outputs that the component saved in its last finished deployment.
  */
-import { z } from "zod";
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
-import { parseValidItems } from "../../engine/declarations";
-import type { UncheckedInputs } from "../../engine/resource";
 import type { Ca } from "../api/objects";
 import { asArray, joinNotes, type CheckedPlan } from "../plan/api-access-plan";
 import { insertAccountLine } from "../../shared/access/account-line";
@@ -13,13 +10,12 @@ import { EVERYBODY, formatSection } from "../../shared/access/table";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
-import type { AccessSummary } from "../plan/access-summary";
+import { listHolders, type AccessSummary } from "../plan/access-summary";
 import { findGains, formatAccessTable } from "../plan/access-table";
 import {
     describeAccess,
     describeAuthorities,
     readPlannedRules,
-    readStoredAccess,
     type Authorities,
 } from "../plan/planned-entries";
 import { toCertificateRule } from "../stored-access/certificates";
@@ -30,7 +26,7 @@ import { hasExpired, type CertificateList } from "../../pki/clients/history";
 import { describeEarlierAccess } from "../certificates/earlier-access";
 import type { UnconfirmedLoss } from "../certificates/handover";
 import type { UpdatedList } from "../certificates/update-list";
-import { readPlanList } from "../certificates/stored-list";
+import type { StoredPlan } from "../upgrade-state";
 
 /** The account before the run has changed anything. */
 export interface LiveAccount {
@@ -43,9 +39,8 @@ export interface PlanSnapshot {
     readonly hints: PlanHints;
     /** The checked inputs, with the last certificate of each CA that is being renewed. */
     readonly renewed: CheckedPlan;
-    readonly oldInputs: UncheckedInputs;
     /** The access summary in ApiAccessPlan's state. The deployment that stored the summary may have failed. */
-    readonly storedSummary: AccessSummary | undefined;
+    readonly stored: StoredPlan | null;
     readonly savedOutputs: SavedOutputs | undefined;
     /** The default rules that the component has deleted, also in a deployment that did not finish. */
     readonly deletedDefaultRules: readonly RecordedRule[];
@@ -77,11 +72,9 @@ interface Baseline {
     readonly unknownDescriptions: readonly string[];
 }
 
-const namedSchema = z.looseObject({ name: z.string() });
-
 /** @param managedIds the ids of the rules that the component manages, or is about to delete */
 export function describeAccessChange(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): AccessChange {
-    const { hints, live, savedOutputs, storedSummary, certificates, unconfirmed, now } = snapshot;
+    const { hints, live, savedOutputs, stored, certificates, unconfirmed, now } = snapshot;
     const baseline = live ? getLiveBaseline(snapshot, live, managedIds) : getOfflineBaseline(snapshot);
     const { managedRules, defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
     const wasOpen = defaultCallers.before.includes(EVERYBODY);
@@ -92,7 +85,7 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
         .map(({ who }) => who);
     const planned = readPlannedRules(snapshot.renewed.rules);
     const pems = [...planned.pems, ...(savedOutputs?.authorityPems ?? [])];
-    const authorities = nameAuthorities(pems, storedSummary);
+    const authorities = nameAuthorities(pems, stored);
     const describe = (rules: readonly NamedRule[], list: CertificateList, callers: readonly string[]) =>
         // The generations of the component's own CA are one way in.
         describeAccess(
@@ -104,14 +97,8 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
     const current = certificates.list.filter(({ status }) => status === "current");
     const after = describe(planned.rules, current, defaultCallers.after);
     const wasDeployed = savedOutputs !== undefined || managedRules.length > 0;
-    // 0.2.0 saved no rules in the outputs, so offline the stored rows are the best source.
-    const before =
-        live === undefined && wasDeployed && savedOutputs?.lastDeployment === undefined && storedSummary
-            ? readStoredAccess(storedSummary, authorities, after)
-            : describe(managedRules, wasDeployed ? listFormerHolders(snapshot, pems) : [], [
-                  ...defaultCallers.before,
-                  ...ruleless,
-              ]);
+    const formerHolders = wasDeployed ? listFormerHolders(snapshot, pems) : [];
+    const before = describe(managedRules, formerHolders, [...defaultCallers.before, ...ruleless]);
     const accepting = unmanagedRules.map((rule) => toCertificateRule(rule, authorities));
     const how = "with earlier certificates, which they may still use";
     const comparison = {
@@ -135,7 +122,7 @@ export function describeAccessChange(snapshot: PlanSnapshot, managedIds: Readonl
 }
 
 /** Only the plan knows the name of a CA that a failed deployment has uploaded. */
-function nameAuthorities(pems: readonly string[], stored: AccessSummary | undefined): Authorities {
+function nameAuthorities(pems: readonly string[], stored: AccessSummary | null): Authorities {
     const named = Object.entries(stored?.authorities ?? {}).map(
         ([key, name]) => [key, { name, id: undefined, key }] as const,
     );
@@ -144,13 +131,10 @@ function nameAuthorities(pems: readonly string[], stored: AccessSummary | undefi
 
 /** Lists the clients of the last deployment, and the removed ones whose certificates have not expired. */
 function listFormerHolders(
-    { storedSummary, certificates: { list }, now }: PlanSnapshot,
+    { stored, certificates: { list }, now }: PlanSnapshot,
     pems: readonly string[],
 ): CertificateList {
-    // 0.1.0 stored no holders.
-    const held = storedSummary
-        ? readPlanList(storedSummary, pems)
-        : list.filter(({ status }) => status === "current");
+    const held = stored ? listHolders(stored, pems) : list.filter(({ status }) => status === "current");
     const names = new Set(held.map(({ holder }) => holder));
     return [
         ...held,
@@ -160,21 +144,14 @@ function listFormerHolders(
     ];
 }
 
-function getOfflineBaseline({
-    hints,
-    renewed,
-    oldInputs,
-    savedOutputs,
-    deletedDefaultRules,
-}: PlanSnapshot): Baseline {
+function getOfflineBaseline({ hints, renewed, savedOutputs, deletedDefaultRules }: PlanSnapshot): Baseline {
     const willReturn = ({ isKept, criteria }: PlanHints["defaultRules"][number]): boolean =>
         isKept && deletedDefaultRules.some((rule) => criteria && matchesCriteria(toApiRule(rule), criteria));
-    // 0.1.0 stored the rules in the plan, and did not mark the default rules among them.
-    const rules =
-        savedOutputs?.lastDeployment?.rules ?? parseValidItems(namedSchema, savedOutputs && oldInputs.rules);
+    const rules = savedOutputs?.lastDeployment.rules ?? [];
     const wasKept = ({ name }: { readonly name: string }): boolean =>
         rules.some((rule) => rule.name === name);
-    const managedRules = rules.filter(({ name }) => !hints.defaultRules.some((rule) => rule.name === name));
+    // A rule without an id is only assumed, and must not hide a gain.
+    const managedRules = rules.filter(({ ruleId }) => ruleId !== undefined);
     const existing = hints.defaultRules.filter(
         (rule) => (!savedOutputs || wasKept(rule)) && !willReturn(rule),
     );
@@ -187,11 +164,10 @@ function getOfflineBaseline({
 }
 
 function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: ReadonlySet<string>): Baseline {
-    const { hints, storedSummary, savedOutputs, deletedDefaultRules } = snapshot;
+    const { hints, deletedDefaultRules } = snapshot;
     const isKnown = ({ ApiAccessRuleId }: ApiRule): boolean => hints.knownRules.includes(ApiAccessRuleId);
     const managedRules = live.rules.filter((rule) => ruleIds.has(rule.ApiAccessRuleId) && !isKnown(rule));
     const otherRules = live.rules.filter((rule) => !managedRules.includes(rule));
-    const isOlderRelease = savedOutputs !== undefined && savedOutputs.lastDeployment === undefined;
     // `knownRules` exempts a rule from deletion, unless it is a deleted default rule that has reappeared.
     const isExemptFromDeletion = (rule: ApiRule): boolean =>
         isKnown(rule) && !deletedDefaultRules.some((record) => isSameApiRule(rule, record));
@@ -199,9 +175,7 @@ function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: Rea
         const isMatch = (rule: ApiRule): boolean =>
             criteria !== undefined && matchesCriteria(rule, criteria) && !isExemptFromDeletion(rule);
         const matches = otherRules.filter(isMatch);
-        // Older releases did not save the deleted rules: assume that a rule missing from the summary was deleted.
-        const seemsDeleted = isOlderRelease && !storedSummary?.opens.some((entry) => entry.who === who);
-        const wasDeleted = deletedDefaultRules.map(toApiRule).some(isMatch) || seemsDeleted;
+        const wasDeleted = deletedDefaultRules.map(toApiRule).some(isMatch);
         // `isKept` means that the program asks to keep this default rule. If deleted earlier, it is restored.
         return { who, matches, stays: isKept && (matches.length > 0 || wasDeleted) };
     });

@@ -19,7 +19,7 @@ export function readBackupRanges({ inputs, hints }: DeclaredPlan): unknown {
 
 export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
     const { hints, savedOutputs } = plan;
-    const last = savedOutputs?.lastDeployment?.rules.find(
+    const last = savedOutputs?.lastDeployment.rules.find(
         ({ ruleId }) => ruleId === savedOutputs.ruleIds.backup,
     );
     const deployed = savedOutputs?.ruleIds.backup === undefined ? undefined : (last?.ipRanges ?? []);

@@ -1,13 +1,11 @@
 /** Adds checks to the resource types that the AccountMfa component uses for its children. */
 import { isSameJson } from "../../engine/changes";
 import { hasUnknown } from "../../engine/inputs";
-import type { ResourceType, UncheckedInputs } from "../../engine/resource";
-import { asArray } from "../plan/api-access-plan";
+import type { ResourceType } from "../../engine/resource";
 import type { OutscaleApi } from "../api/client";
 import { planExcludedError } from "../lockout/protected-identities";
-import { getComponentRun, initComponentRun, type ComponentRun } from "./component-run";
-import { readHints, type Hints } from "./hints";
-import { keepPreviousOperator } from "./operator";
+import { getComponentRun, initComponentRun } from "./component-run";
+import { readHints } from "./hints";
 
 /**
  * Extends `check` for resources with hints: extra inputs that only AccountMfa sets. `hints.part` is the name of the
@@ -32,10 +30,7 @@ export function asAccountMfaChild<Inputs extends object, State extends Inputs>(
             );
             const componentRun = getComponentRun(hints.component, context);
             if (hints.part !== undefined) componentRun.checkedRules.add(hints.part);
-            const effectiveInputs = keepLegacyRule(rawInputs, oldInputs, hints, componentRun);
-            // The operator is the client whose certificate Pulumi presents to the API.
-            const inputs = keepPreviousOperator(effectiveInputs, oldInputs, hints);
-            const result = type.check(inputs, context.now(), oldInputs);
+            const result = type.check(rawInputs, context.now(), oldInputs);
             // If `--target` excludes the ApiAccessPlan, no lock-out check has run, so refuse to change a rule.
             const isPlanExcluded = hints.part !== undefined && componentRun.planSnapshot === undefined;
             if (isPlanExcluded && (hasUnknown(result.inputs) || !isSameJson(result.inputs, oldInputs)))
@@ -58,22 +53,4 @@ export function withRuleIdTracking<
             await type.verify?.(state, inputs, context);
         },
     };
-}
-
-/** Older releases created rules without common names (`cns`). Keeps such a rule unchanged until a client is removed. */
-function keepLegacyRule(
-    inputs: UncheckedInputs,
-    oldInputs: UncheckedInputs,
-    hints: Hints,
-    componentRun: ComponentRun,
-): UncheckedInputs {
-    if (hints.namesClientsByDefault !== true || hints.part === undefined) return inputs;
-    const hadNoCommonNames = Object.keys(oldInputs).length > 0 && asArray(oldInputs.cns).length === 0;
-    if (!hadNoCommonNames || componentRun.keepsLegacyRules === false) {
-        componentRun.legacyRules.delete(hints.part);
-        return inputs;
-    }
-    componentRun.legacyRules.add(hints.part);
-    const { holders: _holders, cns: _cns, ...withoutNames } = inputs;
-    return withoutNames;
 }

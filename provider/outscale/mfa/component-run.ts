@@ -4,13 +4,11 @@ import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
 import { filterByToken } from "../../engine/stored-resources";
 import { memoize, memoizeWeak } from "../../shared/memo";
 import { isInOwnAccount } from "../binding/provider-change";
-import { readStack } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";
 import { getRunState, type RunContext } from "../run-state";
-import { PLAN_TOKEN } from "../plan/plan-inputs";
+import { parseClientCertificates, PLAN_TOKEN } from "../plan/plan-inputs";
 import type { PlanSnapshot } from "./access-change";
 import type { Hints } from "./hints";
-import { parseClientCertificates } from "./operator";
 import { getAccountEvidence, parseSavedOutputs, type SavedOutputs } from "./saved-outputs";
 
 /** Each group of fields has one writer. */
@@ -20,12 +18,9 @@ export class ComponentRun {
 
     /** From plan.ts: what its check found, unless the run leaves the plan out. */
     planSnapshot?: PlanSnapshot;
-    keepsLegacyRules?: boolean;
 
     /** From children.ts: the names of this run's rules, the default rules among them. */
     readonly checkedRules = new Set<string>();
-    /** The names of the rules that keep accepting any common name. */
-    readonly legacyRules = new Set<string>();
     readonly diffedRuleIds = new Set<string>();
 
     /** From final-proof.ts: the ids of the rules that the proofs list, or used to. */
@@ -61,19 +56,18 @@ export async function initComponentRun(
     if (savedOutputs !== undefined) {
         componentRun.savedOutputs = savedOutputs;
         runState.evidence.push(getAccountEvidence(savedOutputs));
-        runState.savedCertificates.push(...(savedOutputs.lastDeployment?.clientCertificates ?? []));
-        runState.retiredRules.set(hints.component, savedOutputs.lastDeployment?.restores ?? []);
+        runState.savedCertificates.push(...savedOutputs.lastDeployment.clientCertificates);
+        runState.retiredRules.set(hints.component, savedOutputs.lastDeployment.restores);
     }
     runState.savedCertificates.push(...parseClientCertificates(oldInputs));
     return hints.newcomer === undefined ? [] : findRenameFailures(hints, hints.newcomer, context);
 }
 
 async function findRenameFailures(
-    { component: name, deployed }: Hints,
+    { component: name, deployed: resources }: Hints,
     { urns, otherNames, isProtected }: NonNullable<Hints["newcomer"]>,
     context: ApiContext,
 ): Promise<readonly CheckFailure[]> {
-    const resources = deployed ?? (await readStack(context));
     const planParents = listParentUrns(PLAN_TOKEN, resources);
     // An interrupted rename leaves the plan under one component name, and the CA under the other.
     const halfRenamedUrns = planParents.some((urn) => urns.includes(urn))

@@ -16,7 +16,7 @@ import {
 import { readRules } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
 import { readAccess, type ApiContext } from "../lockout/account-access";
-import { joinNotes, asArray } from "../plan/api-access-plan";
+import { joinNotes } from "../plan/api-access-plan";
 import { apiAccessProof, proveAccess, type ProofInputs, type ProofState } from "../plan/api-access-proof";
 import { filterUndeclaredRules } from "../rule/api-access-rule-record";
 import type { OutscaleApi } from "../api/client";
@@ -32,7 +32,6 @@ import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
 import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
 import { readHints, type Hints } from "./hints";
-import { keepPreviousOperator } from "./operator";
 import { formatHandoverNotice } from "../certificates/handover";
 
 const PARTIAL_RUN_NOTE =
@@ -85,7 +84,6 @@ const namedSchema = z.looseObject({ name: z.string() });
 const ruleSchema = namedSchema.extend({
     ruleId: z.unknown().optional(),
     isKept: z.unknown().optional(),
-    cns: z.unknown().optional(),
 });
 const ruleIdSchema = z.object({ ruleId: z.string() });
 const parseRules = (list: unknown) => parseValidItems(ruleSchema, list);
@@ -101,23 +99,12 @@ function checkProof(
 }
 
 function checkFinalProof(
-    rawInputs: UncheckedInputs,
+    inputs: UncheckedInputs,
     oldInputs: UncheckedInputs,
     hints: Hints,
     context: ApiContext,
 ): CheckResult<ProofInputs> {
     const component = getComponentRun(hints.component, context);
-    // A rule that an older release created may stay without common names (`cns`). Omit them from the proof too.
-    const isLegacyRule = (name: string): boolean => {
-        if (component.checkedRules.has(name)) return component.legacyRules.has(name);
-        if (hints.namesClientsByDefault !== true || component.keepsLegacyRules === false) return false;
-        return parseRules(oldInputs.rules).some((old) => old.name === name && asArray(old.cns).length === 0);
-    };
-    const rules = parseRules(rawInputs.rules).map(({ cns, ...rule }) =>
-        isLegacyRule(rule.name) || cns === undefined ? rule : { ...rule, cns },
-    );
-    // The operator is the client whose certificate Pulumi presents.
-    const inputs = keepPreviousOperator({ ...rawInputs, rules }, oldInputs, hints);
     const protect = dropConfirmedLockouts(parseValidItems(namedSchema, oldInputs.protect), context);
     const result = checkProof(inputs, { ...oldInputs, protect }, component, context.now());
     if (result.failures.length > 0) return result;

@@ -18,8 +18,7 @@ export function filterNeededKeys<Key extends ClientCertificate>(
     const unexpired = former.filter(
         ({ certificatePem }) => readValidityPeriod(certificatePem).notAfter > now,
     );
-    if (current === undefined || live === undefined || savedOutputs?.lastDeployment === undefined)
-        return unexpired;
+    if (current === undefined || live === undefined || savedOutputs === undefined) return unexpired;
     const { rules } = toAccountAccess(live.rules, live.cas, savedOutputs.authorityPems);
     const decide = ({ certificatePem }: ClientCertificate) =>
         decideAccess(rules, { name: "Pulumi", certificatePem }, now);

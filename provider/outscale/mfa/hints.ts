@@ -3,6 +3,7 @@ import { z } from "zod";
 import { HINTS_INPUT } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
 import type { UncheckedInputs } from "../../engine/resource";
+import { PortcullisError } from "../../shared/errors";
 import { accessKeySchema } from "../access-key/inputs";
 import { keyAuditSchema } from "../access-key/key-audit-inputs";
 import { searchCriteriaSchema } from "../rule/recorded-rule";
@@ -25,7 +26,7 @@ const planHintsSchema = z.object({
     /** The component's `onlyClients` argument: whether rules admit only the common names of declared clients. */
     onlyClients: z.boolean().optional(),
     /** Whether the program sets `protect`. By default, removing a client is how it leaves that list. */
-    setsProtect: z.boolean().optional(),
+    setsProtect: z.boolean(),
     rules: z.array(
         z.object({
             name: z.string(),
@@ -71,23 +72,27 @@ const hintsSchema = z.object({
     part: z.string().optional(),
     /** The component's outputs from its last finished deployment. Only sent to children that have no dependencies. */
     memory: z.unknown().optional(),
-    /** The deployed children that the checks need, as JSON. Programs of 0.4.0 and earlier do not send them. */
-    deployed: z.string().transform(parseChildren).optional(),
+    /** The deployed children that the checks need, as JSON. Sent to the same children as `memory`. */
+    deployed: z.string().transform(parseChildren).default([]),
     /** Data to detect that the component was renamed without an alias. Only sent if `memory` is absent. */
     newcomer: z
         .object({ urns: z.array(z.string()), otherNames: z.array(z.string()), isProtected: z.boolean() })
         .optional(),
     /** For an authority: whether it is the newest one, which issues the certificates. */
     isIssuing: z.boolean().optional(),
-    /** For a rule: whether it lists the clients' common names only because `onlyClients` defaults to true. */
-    namesClientsByDefault: z.boolean().optional(),
-    /** The certificates of all clients that Pulumi may authenticate as. In a preview, some may be unknown. */
-    operators: z.array(z.unknown()).optional().catch(undefined),
     plan: planHintsSchema.optional(),
 });
 export type Hints = z.output<typeof hintsSchema>;
 
 /** Returns undefined if the resource is not a child of AccountMfa. */
 export function readHints(inputs: UncheckedInputs): Hints | undefined {
-    return inputs[HINTS_INPUT] === undefined ? undefined : hintsSchema.parse(inputs[HINTS_INPUT]);
+    const hints = inputs[HINTS_INPUT];
+    if (typeof hints !== "object" || hints === null) return undefined;
+    if (("memory" in hints || "newcomer" in hints) && !("deployed" in hints))
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: "A copy of pulumi-portcullis before 0.6.0 declares this AccountMfa.",
+            remedy: "Upgrade the library that has this copy. `npm ls pulumi-portcullis` names it.",
+        });
+    return hintsSchema.parse(hints);
 }

@@ -8,30 +8,31 @@ import { computeLockoutToken, confirmsLosses } from "../../shared/access/confirm
 import { formatField, MAX_NAMES } from "../../shared/access/table";
 import { formatUnprotectedWarning, markWarnings } from "../../shared/access/text";
 import { joinNamesTruncated } from "../../shared/text/join-names";
-import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
+import { UNKNOWN, type CheckFailure } from "../../engine/resource";
 import { formatUnconfirmedLosses } from "../certificates/handover";
-import { decideAccess, type AccessRule, type Authority } from "../lockout/access-decision";
+import type { AccessRule, Authority } from "../lockout/access-decision";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
 import { parsePlannedRule } from "../lockout/planned-access";
 import { LockoutError, findLockouts } from "../lockout/protection";
 import { formatLockoutOverride, type Lockout, type RefusedChange } from "../lockout/refusal-text";
 import { parseHolders, parseIdentities, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 import type { PlanHints } from "./hints";
-import { hasSameKey, type SavedOutputs } from "./saved-outputs";
+import type { SavedOutputs } from "./saved-outputs";
 
 /** Fails if the default of `onlyClients` would shut out holders of the user's CA whom the program does not know. */
 export function checkUnlistedHolders({
     hints,
     oldInputs,
+    stored,
     savedOutputs,
 }: DeclaredPlan): readonly CheckFailure[] {
     if (hints.isMade || hints.onlyClients !== undefined || !hints.rules.some((rule) => rule.namesClients))
         return [];
     const admitsAnyName =
-        savedOutputs?.lastDeployment?.rules.some(
+        savedOutputs?.lastDeployment.rules.some(
             (rule) => rule.authorityPems.length > 0 && rule.cns.length === 0,
         ) ??
-        (Object.keys(oldInputs).length > 0 && oldInputs.onlyClients !== true);
+        (Object.keys(oldInputs).length > 0 && stored?.onlyClients !== true);
     if (!admitsAnyName) return [];
     const reason = [
         "This change might lock out holders of your CA's certificates who are not in `clients`.",
@@ -132,37 +133,24 @@ export function reviewEarlierCertificates(facts: PlanFacts): {
 
 /** Finds the protected identities whose certificates of the last finished deployment the planned rules refuse. */
 function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
-    const { renewed: planned, savedOutputs, live, hints, oldInputs, now } = facts;
+    const { renewed: planned, savedOutputs, live, hints, stored, now } = facts;
     if (savedOutputs === undefined) return undefined;
     const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
         live?.rules.some((rule) => rule.ApiAccessRuleId === id) ?? true;
     // One client may leave as another comes. If all do, nobody is left whose certificate is known to be in use.
-    const isTotal =
-        facts.removedHolders.length > 0 &&
-        facts.removedHolders.length === parseHolders(oldInputs.holders).length;
-    let lockedOut: readonly Lockout[] = [];
-    if (savedOutputs.lastDeployment !== undefined) {
-        const before = savedOutputs.lastDeployment.rules
-            .filter(({ ruleId, authorityPems }) => authorityPems.length > 0 && ruleStillExists(ruleId))
-            .map(parsePlannedRule);
-        const identities = isTotal
-            ? savedOutputs.lastDeployment.protect.filter(({ certificatePem }) => certificatePem !== undefined)
-            : listPreviousIdentities(planned, savedOutputs);
-        lockedOut = findLockouts(before, remaining, identities, now).filter(
-            ({ after }) => after.verdict === "refused",
-        );
-        if (isTotal && lockedOut.length < identities.length) return undefined;
-    } else if (
-        Object.values(savedOutputs.ruleIds).some(ruleStillExists) &&
-        !mayAcceptIssuer(remaining, savedOutputs)
-    ) {
-        lockedOut = listClientsIssuedByComponent(planned, oldInputs).map((name) => ({
-            identity: { name },
-            after: decideAccess([], { name }, now),
-        }));
-    }
-    if (lockedOut.length === 0) return undefined;
+    const isTotal = facts.removedHolders.length > 0 && facts.removedHolders.length === stored?.holders.length;
+    const { rules, protect } = savedOutputs.lastDeployment;
+    const before = rules
+        .filter(({ ruleId, authorityPems }) => authorityPems.length > 0 && ruleStillExists(ruleId))
+        .map(parsePlannedRule);
+    const identities = isTotal
+        ? protect.filter(({ certificatePem }) => certificatePem !== undefined)
+        : listPreviousIdentities(planned, savedOutputs);
+    const lockedOut = findLockouts(before, remaining, identities, now).filter(
+        ({ after }) => after.verdict === "refused",
+    );
+    if (lockedOut.length === 0 || (isTotal && lockedOut.length < identities.length)) return undefined;
     const isRefusedByCommonName = ({ after }: Lockout) =>
         after.rules.some(({ reason }) => reason.includes("CN "));
     const authorityArgument = hints.isMade
@@ -187,7 +175,7 @@ function listRemainingRules({ rules }: CheckedPlan, { isMade }: PlanHints): read
 export function warnAboutUnprotected(facts: PlanFacts): readonly string[] {
     const { renewed: planned, savedOutputs, hints, now } = facts;
     const last = savedOutputs?.lastDeployment;
-    if (last === undefined || hints.setsProtect !== true || planned.protect === UNKNOWN) return [];
+    if (last === undefined || !hints.setsProtect || planned.protect === UNKNOWN) return [];
     const names = new Set(parseIdentities(planned.protect).map(({ name }) => name));
     const leavers = last.protect.filter(({ name }) => !names.has(name));
     const remaining = listRemainingRules(planned, hints);
@@ -198,30 +186,10 @@ export function warnAboutUnprotected(facts: PlanFacts): readonly string[] {
 
 function listPreviousIdentities({ protect }: CheckedPlan, { lastDeployment }: SavedOutputs) {
     return parseIdentities(protect).flatMap(({ name, sourceIp }) => {
-        const certificatePem = lastDeployment?.protect.find((old) => old.name === name)?.certificatePem;
+        const certificatePem = lastDeployment.protect.find((old) => old.name === name)?.certificatePem;
         if (certificatePem === undefined || sourceIp === UNKNOWN) return [];
         return [{ name, certificatePem, sourceIp: typeof sourceIp === "string" ? sourceIp : undefined }];
     });
-}
-
-/** Checks whether a rule may accept the last issuing authority. Needed if an old release saved no `lastDeployment`. */
-function mayAcceptIssuer(
-    rules: readonly AccessRule[],
-    { authorityPems: [issuerPem] }: SavedOutputs,
-): boolean {
-    if (issuerPem === undefined) return true;
-    const mayBeIssuer = ({ gone, certificatePem }: Authority) =>
-        gone !== true && (certificatePem === undefined || hasSameKey(certificatePem, issuerPem));
-    return rules.some(({ authorities, pending, ipRanges }) => {
-        const admitsEverybody = authorities.length === 0 && ipRanges.includes("0.0.0.0/0");
-        return pending === true || admitsEverybody || authorities.some(mayBeIssuer);
-    });
-}
-
-function listClientsIssuedByComponent({ protect }: CheckedPlan, oldInputs: UncheckedInputs): string[] {
-    const issued = parseHolders(oldInputs.holders).filter(({ issuer }) => issuer !== undefined);
-    const names = parseIdentities(protect).map(({ name }) => name);
-    return names.filter((name) => issued.some((old) => old.name === name));
 }
 
 function markUnknownAuthoritiesGone(rule: AccessRule): AccessRule {

@@ -1,21 +1,19 @@
 /** Defines what AccountMfa's plan stores, and when its list of certificates needs an update of the resource. */
-import { findChangedProperties, isSameJson } from "../../engine/changes";
+import { findChangedProperties } from "../../engine/changes";
 import { isKnown } from "../../engine/inputs";
 import type { PlannedInputs } from "../../engine/resource";
 import { listReplaced } from "../../pki/clients/client-run";
 import type { CertificateList } from "../../pki/clients/history";
 import type { ApiContext } from "../lockout/account-access";
 import type { ApiAccessPlanInputs, ApiAccessPlanState } from "../plan/api-access-plan";
+import { isListImplied } from "../upgrade-state";
 import { getComponentRun } from "./component-run";
 import { filterNeededKeys } from "./former-keys";
 
 export interface AccountMfaPlanInputs extends ApiAccessPlanInputs {
-    /**
-     * Whether the rules admit only the common names of the declared clients. Absent as long as the stack keeps the
-     * rules of an older release, which list no common names.
-     */
+    /** Whether the rules admit only the common names of the declared clients. */
     readonly onlyClients?: boolean | undefined;
-    /** Stored so that a stack from an older release records its account even if nothing else changes. */
+    /** An input, so that a stack that has no account id yet records it even if nothing else changes. */
     readonly accountId?: string | undefined;
     /** The access summary, if the plain one is masked because of secret arguments. */
     readonly secretSummary?: object | undefined;
@@ -29,7 +27,6 @@ export interface AccountMfaPlanState extends AccountMfaPlanInputs, ApiAccessPlan
     readonly refusedSince?: Readonly<Record<string, string>> | undefined;
 }
 
-/** An older release's plan stays as it is for as long as its `holders` say all that the list would. */
 export function hasListChanged(
     state: AccountMfaPlanState,
     inputs: PlannedInputs<AccountMfaPlanInputs>,
@@ -37,9 +34,7 @@ export function hasListChanged(
     const list = inputs.certificateList;
     if (list === undefined || state.certificateList !== undefined || !isKnown<CertificateList>(list))
         return findChangedProperties(state, inputs, ["certificateList"]).length > 0;
-    const stored = (state.holders ?? []).map(({ name, until = "" }) => `${name} ${until} current`);
-    const listed = list.map(({ holder, notAfter, status }) => `${holder} ${notAfter} ${status}`);
-    return !isSameJson(stored.sort(), listed.sort());
+    return !isListImplied(state, list);
 }
 
 /** Adds what depends on the clock or on the account, and so cannot be an input. */

@@ -15,6 +15,7 @@ import {
     buildStoredSummary,
     formatEmptyProtectNote,
 } from "../plan/api-access-plan";
+import { parseClientCertificates } from "../plan/plan-inputs";
 import { insertAccountLine } from "../../shared/access/account-line";
 import { CONFIRMED_LOCKOUT, MAX_NAMES, parseHeading } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
@@ -27,7 +28,6 @@ import { describeAccessChange } from "./access-change";
 import { getComponentRun, initComponentRun, listRuleIds } from "./component-run";
 import { reviewEarlierCertificates, warnAboutUnprotected } from "./holder-checks";
 import { readHints, type Hints, type PlanHints } from "./hints";
-import { parseClientCertificates } from "./operator";
 import { canForgetFormerKeys } from "./own-certificate";
 import { concealSummary, listSecretValues, revealSummary } from "./secret-summary";
 import {
@@ -120,12 +120,11 @@ async function checkPlan(
     const renames = await initComponentRun(hints, context);
     const run = getComponentRun(hints.component, context);
     const plan = parseDeclaredPlan(inputs, oldInputs, hints, run, context.now());
-    run.keepsLegacyRules = plan.keepsLegacyRules;
     const mistakes = renames.length > 0 ? renames : checkProgram(plan, context);
     if (mistakes.length > 0) return { inputs: {}, failures: mistakes, declaredInputs: plan.checked };
 
     const runState = getRunState(context);
-    runState.planCertificates.push(...[plan.inputs, inputs, oldInputs].flatMap(parseClientCertificates));
+    runState.planCertificates.push(...[inputs, oldInputs].flatMap(parseClientCertificates));
     runState.preventsSelfLockout = true;
     const facts = await gatherFacts(plan, run, context);
     const failures = runChecks(facts);
@@ -157,17 +156,17 @@ function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: Api
 }
 
 function buildStoredInputs(
-    { component, hints, inputs, oldInputs, checked, clients, certificates, keepsLegacyRules }: PlanFacts,
+    { component, hints, inputs, oldInputs, checked, clients, certificates }: PlanFacts,
     secrets: readonly string[],
     context: ApiContext,
 ): CheckResult<AccountMfaPlanInputs>["inputs"] {
-    const access = buildStoredSummary(checked, undefined, inputs);
+    const access = buildStoredSummary(checked, null, inputs);
     const certificateList = hasUnknown([access, clients, hints.inUse]) ? UNKNOWN : certificates.list;
     return {
         clientCertificates: checked.clientCertificates,
         ...concealSummary({ ...access, certificateList }, secrets),
         component,
-        onlyClients: keepsLegacyRules ? undefined : (hints.onlyClients ?? true),
+        onlyClients: hints.onlyClients ?? true,
         accountId: getAccountIdToStore(oldInputs, context),
     };
 }

@@ -1,6 +1,5 @@
 /** Parses the outputs that an AccountMfa component saved in its last finished deployment (docs/adr/0022). */
 import { z } from "zod";
-import { parseCertificate } from "../../pki/x509/parsed-certificate";
 import type { Evidence } from "../binding/evidence";
 import { declaredRuleSchema } from "../plan/declared-rule";
 import { recordedRuleSchema } from "../rule/recorded-rule";
@@ -17,22 +16,31 @@ const lastDeploymentSchema = z.object({
     clientCertificates: protectionFields.clientCertificates,
 });
 
-const savedOutputsSchema = z.object({
-    /** The certificates of the accepted CAs. The first CA is the one that issues client certificates. */
-    authorityPems: z.array(pemSchema).min(1),
-    caIds: z.array(z.string()).catch([]),
-    ruleIds: z.record(z.string(), z.string()).catch({}),
-    /** Describes each rule on the account that the component does not declare. */
-    otherRules: z.array(z.string()).catch([]),
-    /** Absent if 0.3.0 or an earlier release saved the outputs. */
-    validCertificates: z.array(listedCertificateSchema).optional().catch(undefined),
-    /** Absent if a release before 0.3.0 saved the outputs. */
-    lastDeployment: z
-        .record(z.string(), z.unknown())
-        .transform((state) => lastDeploymentSchema.safeParse(storedCertificates.unpack(state)).data)
-        .optional(),
-});
+const savedOutputsSchema = z
+    .object({
+        /** The certificates of the accepted CAs. The first CA is the one that issues client certificates. */
+        authorityPems: z.array(pemSchema).min(1),
+        caIds: z.array(z.string()).catch([]),
+        ruleIds: z.record(z.string(), z.string()).catch({}),
+        /** Describes each rule on the account that the component does not declare. */
+        otherRules: z.array(z.string()).catch([]),
+        /** Null if it was never recorded. */
+        validCertificates: z.array(listedCertificateSchema).nullable().catch(null),
+        lastDeployment: z.record(z.string(), z.unknown()).catch({}),
+    })
+    .transform((outputs) => ({
+        ...outputs,
+        lastDeployment:
+            lastDeploymentSchema.safeParse(storedCertificates.unpack(outputs.lastDeployment)).data ??
+            assumeLastDeployment(outputs.authorityPems),
+    }));
 export type SavedOutputs = z.output<typeof savedOutputsSchema>;
+
+/** If the state has lost every record of the rules, any certificate of the saved CAs may be in use. */
+function assumeLastDeployment(authorityPems: string[]): z.output<typeof lastDeploymentSchema> {
+    const rules = [{ name: "certificate", authorityPems, cns: [], ipRanges: [] }];
+    return { rules, protect: [], restores: [], clientCertificates: [] };
+}
 
 /** Returns undefined if no deployment of the component has finished. */
 export function parseSavedOutputs(outputs: unknown): SavedOutputs | undefined {
@@ -42,7 +50,7 @@ export function parseSavedOutputs(outputs: unknown): SavedOutputs | undefined {
 /** Returns the ids that show which account the component was deployed to. */
 export function getAccountEvidence({ caIds, ruleIds, lastDeployment }: SavedOutputs): Evidence {
     const objectIds = [...caIds, ...Object.values(ruleIds)];
-    return { accountId: lastDeployment?.accountId, objectIds, keys: [], authorityPems: [] };
+    return { accountId: lastDeployment.accountId, objectIds, keys: [], authorityPems: [] };
 }
 
 /** Finds the certificate of a CA by its generation (version number). The names of its rules end in that number. */
@@ -51,9 +59,4 @@ export function findGenerationPem(outputs: SavedOutputs, generation: string): st
     if (numbers.size !== outputs.authorityPems.length) return undefined;
     const newestFirst = [...numbers].sort((a, b) => Number(b) - Number(a));
     return outputs.authorityPems[newestFirst.indexOf(generation)];
-}
-
-/** Checks whether two certificates have the same public key, as an authority and its renewal do. */
-export function hasSameKey(firstPem: string, secondPem: string): boolean {
-    return parseCertificate(firstPem).publicKey.equals(parseCertificate(secondPem).publicKey);
 }

@@ -1,5 +1,7 @@
 /** Defines what an ApiAccessPlan stores about who has access, so that the next preview can show what changes. */
 import { z } from "zod";
+import { readAuthorityId, type CertificateList, type ListedCertificate } from "../../pki/clients/history";
+import { fingerprintSha1 } from "../../pki/x509/pem";
 
 /** A holder: someone who has a client certificate. */
 export const holderSchema = z.object({
@@ -13,22 +15,38 @@ export const holderSchema = z.object({
 export type Holder = z.output<typeof holderSchema>;
 
 export const accessSummarySchema = z.object({
-    /**
-     * Who is admitted, how, and the key of the CA. 0.5.0 and earlier stored no `authority`, and no row for "anyone".
-     * Empty for AccountMfa, which saves its rules.
-     */
+    /** Who is admitted, how, and the key of the CA. Empty for AccountMfa, which saves its rules. */
     opens: z.array(z.object({ who: z.string(), how: z.string(), authority: z.string().optional() })),
     holders: z.array(holderSchema),
     /** Holders who were removed from the program, and whose certificates have not expired. */
     left: z.array(holderSchema),
     /** The common names of the accepted authorities, by fingerprint. */
-    authorities: z.record(z.string(), z.string()).default({}),
+    authorities: z.record(z.string(), z.string()),
 });
 export type AccessSummary = z.output<typeof accessSummarySchema>;
 
+/** Lists the holders' certificates, of which a summary has only the ends. */
+export function listHolders(
+    { holders, left }: Pick<AccessSummary, "holders" | "left">,
+    authorityPems: readonly string[],
+): CertificateList {
+    const ids = new Map(authorityPems.map((pem) => [fingerprintSha1(pem), readAuthorityId(pem)]));
+    const convert = (list: readonly Holder[], status: ListedCertificate["status"]): CertificateList =>
+        list.map(({ name, commonName, issuer, until = "" }) => ({
+            holder: name,
+            serialNumber: "",
+            keyFingerprint: "",
+            notAfter: until,
+            commonName,
+            ...(issuer !== undefined && { issuer: ids.get(issuer) ?? issuer }),
+            status,
+        }));
+    return [...convert(left, "removed"), ...convert(holders, "current")];
+}
+
 /** Lists the holders who have left, with the fingerprints of renewed authorities. Those are found by common name. */
 export function listLeavers(
-    previous: AccessSummary | undefined,
+    previous: AccessSummary | null,
     { holders, authorities }: Pick<AccessSummary, "holders" | "authorities">,
     now: Date,
 ): Holder[] {

@@ -18,9 +18,9 @@ import {
 import { clientCertificateSchema, protectionFields, type ProtectionInputs } from "../schemas";
 import { markRefused } from "../certificates/admission";
 import { describeEarlierAccess } from "../certificates/earlier-access";
-import { readPlanList } from "../certificates/stored-list";
+import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
 import { toCertificateRule } from "../stored-access/certificates";
-import { accessSummarySchema, holderSchema, listLeavers, type AccessSummary } from "./access-summary";
+import { holderSchema, listHolders, listLeavers, type AccessSummary } from "./access-summary";
 import { formatAccessTable } from "./access-table";
 import { describeAccess, describeAuthorities, readPlannedRules, readStoredAccess } from "./planned-entries";
 
@@ -73,7 +73,8 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanState
         if (clientCertificates === undefined) return { inputs: rest, failures };
         // Invalid inputs may contain unreadable certificates, so do not summarize them.
         if (failures.length > 0) return { inputs: rest, failures, declaredInputs: planned };
-        const before = accessSummarySchema.safeParse(oldInputs).data;
+        // A plan without certificates stores its `holders`, but no rows to compare with.
+        const before = "opens" in Object(oldInputs) ? storedPlanSchema.parse(oldInputs) : null;
         const { table, opens } = describeChange(planned, before, now);
         const operatorNote = table && formatOperatorNote(planned, now);
         const note = joinNotes(table, operatorNote, formatEmptyProtectNote(planned, oldInputs));
@@ -118,13 +119,13 @@ export function validatePlan(
 /** Returns the table of who gains and loses access, and the rows to store for the next one. */
 function describeChange(
     planned: CheckedPlan,
-    stored: AccessSummary | undefined,
+    stored: StoredPlan | null,
     now: Date,
 ): { readonly table: string | undefined; readonly opens: AccessSummary["opens"] } {
     const { rules, pems } = readPlannedRules(planned.rules);
     const authorities = describeAuthorities(pems);
     const accepting = rules.map((rule) => toCertificateRule(rule, authorities));
-    const list = markRefused(readPlanList(summarizeHolders(planned, stored, now), pems), accepting);
+    const list = markRefused(listHolders(summarizeHolders(planned, stored, now), pems), accepting);
     const [closes, stays] = [asArray(planned.closes).map(String), asArray(planned.stays).map(String)];
     const after = describeAccess(
         rules,
@@ -146,7 +147,7 @@ function describeChange(
 
 function summarizeHolders(
     planned: CheckedPlan,
-    before: AccessSummary | undefined,
+    before: AccessSummary | null,
     now: Date,
 ): Omit<AccessSummary, "opens"> {
     const names = [...describeAuthorities(readPlannedRules(planned.rules).pems)].map(
@@ -165,7 +166,7 @@ function summarizeHolders(
  */
 export function buildStoredSummary(
     planned: CheckedPlan,
-    before: AccessSummary | undefined,
+    before: AccessSummary | null,
     rawInputs: unknown,
     opens: AccessSummary["opens"] = [],
 ): PlannedInputs<AccessSummary> {

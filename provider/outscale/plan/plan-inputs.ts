@@ -4,7 +4,9 @@
  */
 import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
+import type { UncheckedInputs } from "../../engine/resource";
 import { memoizeWeak } from "../../shared/memo";
+import type { ClientCertificate } from "../api/client";
 import { pemSchema, protectionFields } from "../schemas";
 
 export const PLAN_TOKEN = "outscale:ApiAccessPlan";
@@ -30,4 +32,11 @@ const parsePlan = memoizeWeak((source: object) => parseValidItems(planSchema, [s
 /** Parses the inputs or states of plans and proofs, and skips those that are invalid. */
 export function parsePlans(sources: readonly object[]): readonly PlanInputs[] {
     return sources.flatMap(parsePlan);
+}
+
+const certificateSchema = z.object({ certificatePem: z.string(), privateKeyPem: z.string() });
+
+/** Returns the entries of `clientCertificates` whose values are known. */
+export function parseClientCertificates(inputs: UncheckedInputs): readonly ClientCertificate[] {
+    return parseValidItems(certificateSchema, inputs.clientCertificates);
 }

@@ -9,7 +9,7 @@ import { readCondition, type Entry } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
 import { ANY_IPV4 } from "../../shared/ranges";
 import { listEntries, type NamedAuthority, type NamedRule } from "../stored-access/gate";
-import type { AccessSummary } from "./access-summary";
+import type { StoredPlan } from "../upgrade-state";
 
 /** By fingerprint. `key` identifies the public key, which a renewal keeps. */
 export type Authorities = ReadonlyMap<string, NamedAuthority & { readonly key: string }>;
@@ -127,11 +127,8 @@ function toDefaultEntry(who: string): Entry {
     return { who, how: BY_KEY_ALONE, conditions: { address: { within: ANY_IPV4 }, caller: { equals: who } } };
 }
 
-/**
- * Reads the rows that a plan has stored. 0.5.0 and earlier did not store which CA a row is for, nor whether a rule
- * admits any common name. Where their rows agree with the planned entries, those fill the gap.
- */
-export function readStoredAccess(stored: AccessSummary, authorities: Authorities, planned: Access): Access {
+/** Reads the rows that a plan has stored. If they are incomplete, the planned entries that agree with them fill the gap. */
+export function readStoredAccess(stored: StoredPlan, authorities: Authorities, planned: Access): Access {
     const findKey = (id: string, name: string): string =>
         (authorities.get(id) ?? [...authorities.values()].find((each) => each.name === name))?.key ?? id;
     const accepted = new Map(
@@ -158,7 +155,6 @@ export function readStoredAccess(stored: AccessSummary, authorities: Authorities
         who === "anyone" &&
         accepted.has(readCondition(conditions.authority) ?? "") &&
         [...names.values()].every((equals) => coverage({ ...conditions, certificate: { equals } }) === "all");
-    const isOlder = stored.opens.every(({ authority }) => authority === undefined);
-    const assumed = isOlder ? planned.entries.filter(mayHaveBeenOpen) : [];
+    const assumed = stored.hasCompleteRows ? [] : planned.entries.filter(mayHaveBeenOpen);
     return { entries: [...entries, ...assumed], authorities: accepted };
 }

@@ -4,11 +4,10 @@ import type { ProfileValue } from "../../shared/files/drift";
 import { normalizeEndpoint } from "../settings/endpoint";
 
 /**
- * `osc-cli` is OUTSCALE's former command-line tool (tested with 1.11.0). `sdk` covers octl, osc-sdk-python, the Go SDK,
- * the Terraform provider and this package. osc-cli and osc-sdk-python fail on keys that they do not know.
+ * `sdk` covers octl, osc-sdk-python, the Go SDK, the Terraform provider and this package. `osc-cli` is OUTSCALE's former
+ * command-line tool. Its format is never written: a stored or imported profile has it until it is updated or removed.
  */
-export const CLIENTS = ["osc-cli", "sdk"] as const;
-export type Client = (typeof CLIENTS)[number];
+type Client = "osc-cli" | "sdk";
 
 /** A profile's settings, independent of its format. */
 export interface ProfileContent {
@@ -38,7 +37,6 @@ export function buildProfileValue(
                 https: true,
                 method: "POST",
                 region,
-                // One combined file, because a pair of files crashes osc-cli with Python's `requests` 2.32 or later.
                 ...(certificateFile !== undefined && { client_certificate: certificateFile }),
             };
         case "sdk":
@@ -91,11 +89,8 @@ export function listCertificateKeys(client: Client): readonly string[] {
     return client === "osc-cli" ? ["client_certificate"] : ["x509_client_cert", "x509_client_key"];
 }
 
-/** Returns the profile's keys that only the other format has. */
-export function findKeysOfOtherFormat(client: Client, profile: ProfileValue): readonly string[] {
-    const keys =
-        client === "sdk"
-            ? ["host", "https", "method", "endpoint", "region_name", ...listCertificateKeys("osc-cli")]
-            : ["default", "protocol", "endpoints", ...listCertificateKeys("sdk")];
+/** Returns the profile's keys that only osc-cli's format has. osc-sdk-python fails on keys that it does not know. */
+export function findOscCliKeys(profile: ProfileValue): readonly string[] {
+    const keys = ["host", "https", "method", "endpoint", "region_name", "client_certificate"];
     return keys.filter((key) => key in profile);
 }

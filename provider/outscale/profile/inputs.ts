@@ -1,7 +1,6 @@
 /** Defines the input schema of SdkProfile, the resource that writes a profile for OUTSCALE's clients. */
 import { z } from "zod";
 import { filePathSchema } from "../../shared/files/path";
-import { CLIENTS } from "./formats";
 import { clientCertificateSchema } from "../schemas";
 import { normalizeEndpoint, isRegionName } from "../settings/endpoint";
 
@@ -10,7 +9,11 @@ const keySchema = z
     .regex(/^[\x21-\x7e]+$/, "Not an OUTSCALE key. Give only the key, without spaces or line breaks.");
 
 export const sdkProfileSchema = z.object({
-    client: z.enum(CLIENTS, { error: 'Use one of: "osc-cli", "sdk".' }).default("sdk"),
+    client: z
+        .enum(["sdk"], {
+            error: 'The only format is "sdk", for octl and the SDKs. Leave out `client`: the update converts a profile for osc-cli.',
+        })
+        .default("sdk"),
     profile: z
         .string()
         .regex(/^[^\p{Cc}\p{Cs}]{1,100}$/u, "Use 1 to 100 characters, without control characters."),

@@ -18,7 +18,7 @@ import { buildCertificateFile, findCertificateFileProblem, locateCertificateFile
 import { openNewProfile, openWrittenProfile, pickWrittenKeys, type SdkProfileRecord } from "./editor";
 import { isProfileValue } from "./owned-keys";
 import {
-    findKeysOfOtherFormat,
+    findOscCliKeys,
     listCertificateKeys,
     parseProfileContent,
     buildProfileValue,
@@ -61,27 +61,17 @@ const UPDATABLE_PROPERTIES = [
     "clientCertificateFile",
 ] as const;
 
-const OSC_CLI_WARNING =
-    'The profile format "osc-cli" is deprecated: octl has replaced osc-cli, and drops such a profile\'s certificate and ' +
-    "endpoint whenever it saves the file. Leave out `client` to write a profile for octl and the SDKs.";
-
 /** Manages the keys that it writes in one profile, and leaves the rest of the file unchanged. */
 export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefined> = {
     token: "outscale:SdkProfile",
     schema: sdkProfileSchema,
 
-    check(inputs) {
-        const result = checkInputs(
-            sdkProfileSchema,
-            inputs,
-            ({ clientCertificate, clientCertificateFile }) => {
-                if (clientCertificate === undefined || clientCertificateFile === undefined) return [];
-                const reason = "Cannot be combined with `clientCertificate`. Remove one of them.";
-                return [{ property: "clientCertificateFile", reason }];
-            },
-        );
-        return result.inputs.client === "osc-cli" ? { ...result, warning: OSC_CLI_WARNING } : result;
-    },
+    check: (inputs) =>
+        checkInputs(sdkProfileSchema, inputs, ({ clientCertificate, clientCertificateFile }) => {
+            if (clientCertificate === undefined || clientCertificateFile === undefined) return [];
+            const reason = "Cannot be combined with `clientCertificate`. Remove one of them.";
+            return [{ property: "clientCertificateFile", reason }];
+        }),
 
     // These steps depend on the files of the machine that runs the deployment, unlike `check`.
     onMachine: {
@@ -177,11 +167,10 @@ async function readProfile({ path, profile }: SdkProfileInputs): Promise<Profile
 }
 
 async function warnAboutMixedFormats(inputs: SdkProfileInputs, { log }: Context<undefined>): Promise<void> {
-    const keys = findKeysOfOtherFormat(inputs.client, await readProfile(inputs));
+    const keys = findOscCliKeys(await readProfile(inputs));
     if (keys.length === 0) return;
-    const reader = inputs.client === "sdk" ? "osc-sdk-python" : "osc-cli";
     log?.(
-        `warning: The profile ${JSON.stringify(inputs.profile)} in ${inputs.path} also has ${joinNames(keys.map((key) => `"${key}"`))}, on which ${reader} fails. If you use ${reader}, remove that from the file.`,
+        `warning: The profile ${JSON.stringify(inputs.profile)} in ${inputs.path} also has ${joinNames(keys.map((key) => `"${key}"`))}, on which osc-sdk-python fails. If you use osc-sdk-python, remove that from the file.`,
     );
 }
 

@@ -9,9 +9,9 @@ import {
 import type { Entry } from "../../shared/access/gate";
 import { locatePage } from "../../shared/manual";
 import { hasKeyExpired, type OwnedKey } from "../access-key/account-keys";
-import { optionalExpiration } from "../dates";
-import { accountRecordSchema, ownedKeySchema } from "../policy/account-record";
+import { ownedKeySchema } from "../policy/account-record";
 import { describeOwner } from "../policy/trusted-session";
+import { storedAuditSchema } from "../upgrade-state";
 import { formatTitle } from "./gate";
 
 const keySchema = ownedKeySchema.extend({
@@ -20,13 +20,6 @@ const keySchema = ownedKeySchema.extend({
     tag: z.string().optional().catch(undefined),
     gone: z.boolean().optional(),
     previous: z.object({ accessKeyId: z.string(), expirationDate: z.string().optional() }).optional(),
-});
-const auditSchema = z.object({
-    found: accountRecordSchema,
-    keys: z.array(ownedKeySchema).optional(),
-    record: z.unknown().optional(),
-    dates: z.record(z.string(), z.string()).default({}),
-    remove: z.array(z.string()).catch([]),
 });
 
 interface StoredKey {
@@ -41,20 +34,17 @@ export function listStoredKeys(
     resources: readonly StoredResource[],
 ): { readonly keys: readonly StoredKey[]; readonly unread: readonly AccessPart[] } | undefined {
     const managed = parseResources(resources, "outscale:AccessKey", keySchema);
-    const audits = parseResources(resources, "outscale:KeyAudit", auditSchema);
+    const audits = parseResources(resources, "outscale:KeyAudit", storedAuditSchema);
     const unread = [...managed.unread, ...audits.unread];
     if (managed.parsed.length + audits.parsed.length + unread.length === 0) return undefined;
     // An audit with `record` continues an earlier one, whose list is out of date.
     const later = audits.parsed.filter(({ state }) => state.record !== undefined);
     // An audit that has failed to remove a key still lists it.
-    const removedIds = audits.parsed.flatMap(({ state: { remove, keys = [] } }) =>
+    const removedIds = audits.parsed.flatMap(({ state: { remove, keys } }) =>
         remove.filter((id) => !keys.some(({ accessKeyId }) => accessKeyId === id)),
     );
     const audited = (later.length > 0 ? later : audits.parsed)
-        .flatMap(
-            ({ state: { keys, found, dates } }) =>
-                keys ?? found.keys.map((key) => ({ ...key, ...optionalExpiration(dates[key.accessKeyId]) })),
-        )
+        .flatMap(({ state }) => state.keys)
         .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId));
     const own = managed.parsed.flatMap(
         ({ resource: { name }, state: { previous, gone, ...key } }): StoredKey[] => [

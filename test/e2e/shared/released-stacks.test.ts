@@ -4,10 +4,12 @@ import { X509Certificate } from "node:crypto";
 import { before, describe, it } from "mocha";
 import type { OutputMap } from "@pulumi/pulumi/automation";
 import { findPulumi } from "../../../tools/pulumi/cli";
+import { EC } from "../../support/outscale/account-program";
 import { changesOf, OPENING, skipWherePlain, type Deployment } from "../../support/shared/deployment";
 import { withRecordedStack } from "../../support/shared/releases/recorded-stack";
 import {
     assertMovesToPlugin,
+    assertNarrows,
     assertStaysAndGoes,
     assertUpgrades,
     chooseStacksForCi,
@@ -71,6 +73,15 @@ describe("a stack of a release", function () {
             const program = () => Promise.resolve(recorded.program(home, { onlyClients: undefined }));
             assert.match((await failureOf(stack.up({ program }))).message, /set `onlyClients: false`/);
             assert.deepEqual(account.snapshot(), before);
+        });
+    });
+
+    it("narrows its rules to the clients, and keeps the operator that map order chose: team of 0.2.0", async () => {
+        const clients = { pipeline: EC, ada: EC, bob: EC };
+        await assertNarrows("team of 0.2.0", {
+            authority: { ...EC, generation: 2 },
+            clients,
+            keepCockpitRule: true,
         });
     });
 

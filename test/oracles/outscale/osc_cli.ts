@@ -37,8 +37,3 @@ export async function callOscCli(
     const [, http, code] = /status = (\d+), code = (\d+)/.exec(stderr) ?? [];
     return { outcome: http === undefined ? lastLine(stderr) : `${http}/${code ?? ""}`, body: {} };
 }
-
-/** The outcome of a call without parameters. */
-export async function runOscCli(client: ClientProcess, profile: string, call: string): Promise<string> {
-    return (await callOscCli(client, profile, call)).outcome;
-}

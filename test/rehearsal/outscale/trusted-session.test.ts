@@ -13,7 +13,6 @@ import type { UpResult } from "../../../tools/pulumi/engine";
 import { callApi, outcomeOf } from "../../oracles/outscale/https-client";
 import { callByHand } from "../../support/ended-access/outscale";
 import { foundOrSkip } from "../../support/shared/skip";
-import { runOscCli } from "../../oracles/outscale/osc_cli";
 import { runOscSdkPython } from "../../oracles/outscale/osc_sdk_python";
 import { findPythonTool } from "../../../tools/services/shared/python";
 import { certificatesOf, EC, OFFICE } from "../../support/outscale/account-program";
@@ -119,18 +118,15 @@ describe("the guide to a multi-factor account, on the real engine", function () 
                 return { certificatePem: held.certificatePem, privateKeyPem: held.privateKeyPem };
             });
             const { accessKey, secretKey, region, endpoint } = deployment.emulator;
-            for (const client of ["osc-cli", "sdk"] as const) {
-                new outscale.SdkProfile(client, {
-                    client,
-                    profile: `secure-${client}`,
-                    path: configuration(),
-                    accessKeyId: accessKey,
-                    secretKey,
-                    region,
-                    endpoint,
-                    clientCertificate: operator,
-                });
-            }
+            new outscale.SdkProfile("sdk", {
+                profile: "secure-sdk",
+                path: configuration(),
+                accessKeyId: accessKey,
+                secretKey,
+                region,
+                endpoint,
+                clientCertificate: operator,
+            });
             const { pkcs12 } = new pki.Pkcs12Bundle("cockpit", {
                 certificatePem: operator.certificatePem,
                 privateKeyPem: operator.privateKeyPem,
@@ -215,18 +211,14 @@ describe("the guide to a multi-factor account, on the real engine", function () 
         const pfx = Buffer.from(String(last.outputs.pkcs12?.value), "base64");
         createSecureContext({ pfx, passphrase: PASSWORD });
         const { caFile } = deployment.emulator;
-        const clients = [
-            ["osc-sdk", runOscCli, "secure-osc-cli"],
-            ["osc-sdk-python", runOscSdkPython, "secure-sdk"],
-        ] as const;
-        for (const [name, runClient, profile] of clients) {
-            const environment = foundOrSkip(this, await findPythonTool(name));
-            const client = { python: environment.python, home: machine, caFile };
-            // The one call that the guide tries, and one that manages access.
-            for (const call of ["ReadVms", "ReadApiAccessRules"]) {
-                assert.equal(await runClient(client, profile, call), "200", `${name} ${call}`);
-            }
-        }
+        const { python } = foundOrSkip(this, await findPythonTool("osc-sdk-python"));
+        // The one call that the guide tries, and one that manages access.
+        for (const call of ["ReadVms", "ReadApiAccessRules"])
+            assert.equal(
+                await runOscSdkPython({ python, home: machine, caFile }, "secure-sdk", call),
+                "200",
+                call,
+            );
     });
 
     it("then opens to certificates alone", async () => {

@@ -2,7 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ApiAccessProof } from "../../../../provider/outscale/classes/api-access-proof";
 import { canRunProviders } from "../../../../provider/engine/classes/engine";
+import { upgradeSavedOutputs } from "../../../../provider/outscale/upgrade-state";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { readLastOutputs } from "../../../shared/state/read-state";
 import { isObject } from "../../../shared/arguments/type-guards";
 import type { Authorities } from "../authority";
@@ -28,9 +30,12 @@ export const SAVED_PROPERTY_ARGS: object = Object.fromEntries(
  */
 export async function readSavedOutputs(
     component: pulumi.ComponentResource,
+    readChildren: ReadChildren,
 ): Promise<RawSavedOutputs | undefined> {
     const outputs = canRunProviders() ? await readLastOutputs(component) : undefined;
-    return outputs?.authorityPems === undefined ? undefined : outputs;
+    return outputs?.authorityPems === undefined
+        ? undefined
+        : upgradeSavedOutputs(outputs, await readChildren());
 }
 
 /**

@@ -24,7 +24,7 @@ export interface ValidClientCertificate extends ValidCertificate {
 
 const listSchema = z.array(listedCertificateSchema).optional().catch(undefined);
 
-/** The plan has no list while an older release's stack is unchanged, and lags behind in a run that leaves it out. */
+/** The plan has no list while its `holders` imply it, and lags behind in a run that leaves it out. */
 export function listValidCertificates(
     { clients, parent }: Setup,
     planList: pulumi.Output<unknown>,

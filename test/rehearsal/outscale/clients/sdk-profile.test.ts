@@ -12,15 +12,13 @@ import {
     type RunningEmulator,
 } from "../../../../emulators/outscale";
 import { Declarations } from "../../../../provider/engine/declarations";
-import type { Client } from "../../../../provider/outscale/profile/formats";
 import { sdkProfile, type SdkProfileState } from "../../../../provider/outscale/profile/sdk-profile";
 import type { Context } from "../../../../provider/engine/resource";
 import { callApi, outcomeOf, type CallOptions } from "../../../oracles/outscale/https-client";
 import { resolveSettings } from "../../../../provider/outscale/settings";
 import { findOscSdkGo, runOscSdkGo } from "../../../oracles/outscale/osc-sdk-go";
-import { runOscCli } from "../../../oracles/outscale/osc_cli";
 import { runOscSdkPython } from "../../../oracles/outscale/osc_sdk_python";
-import { findPythonTool, type PythonTool, runPython } from "../../../../tools/services/shared/python";
+import { findPythonTool, runPython } from "../../../../tools/services/shared/python";
 import { currentAuthority, type Pair } from "../../../support/pki/certificates";
 import { foundOrSkip } from "../../../support/shared/skip";
 
@@ -60,9 +58,9 @@ describe("clients configured by SdkProfile", function () {
 
     const path = (): string => join(home, ".osc", "config.json");
 
-    async function write(kind: Client, name: string, over: object = {}): Promise<void> {
+    async function write(name: string, over: object = {}): Promise<void> {
         const { accessKey, secretKey, region, endpoint } = emulator;
-        const given = { client: kind, profile: name, path: path(), region, endpoint, ...over };
+        const given = { profile: name, path: path(), region, endpoint, ...over };
         const keys = { accessKeyId: accessKey, secretKey };
         const { inputs, failures } = sdkProfile.check({ ...keys, ...given }, new Date(), {});
         assert.deepEqual(failures, []);
@@ -70,14 +68,9 @@ describe("clients configured by SdkProfile", function () {
         states.push((await sdkProfile.create(inputs as SdkProfileState, context)).state);
     }
 
-    /** A profile with the certificate and one without, of each kind: both kinds stand in one file. */
+    /** A profile with the certificate and one without. */
     async function writeAll(): Promise<void> {
-        await Promise.all(
-            (["osc-cli", "sdk"] as const).flatMap((kind) => [
-                write(kind, `${kind}-secure`, { clientCertificate: client }),
-                write(kind, `${kind}-bare`),
-            ]),
-        );
+        await Promise.all([write("sdk-secure", { clientCertificate: client }), write("sdk-bare")]);
     }
 
     async function operator(call: string, parameters: object, certified = true): Promise<object> {
@@ -106,73 +99,56 @@ describe("clients configured by SdkProfile", function () {
         await operator("UpdateApiAccessPolicy", policy);
     }
 
-    const kinds: [Client, PythonTool][] = [
-        ["osc-cli", "osc-sdk"],
-        ["sdk", "osc-sdk-python"],
-    ];
-    for (const [kind, name] of kinds) {
-        describe(name, () => {
-            let python: string;
-            before(async function () {
-                this.timeout(360_000);
-                const environment = foundOrSkip(this, await findPythonTool(name));
-                ({ python } = environment);
-                states = [];
-                await writeAll();
-            });
-            after(async () => {
-                await Promise.all(states.map((state) => sdkProfile.delete("id", state, context)));
-            });
-
-            async function run(profile: string, call: string): Promise<string> {
-                const { caFile } = emulator;
-                const runClient = kind === "osc-cli" ? runOscCli : runOscSdkPython;
-                return runClient({ python, home, caFile }, profile, call);
-            }
-            const secure = `${kind}-secure`;
-            const bare = `${kind}-bare`;
-
-            it("passes an open gate with either profile", async () => {
-                assert.equal(await run(bare, "ReadApiAccessRules"), "200");
-                assert.equal(await run(secure, "ReadApiAccessRules"), "200");
-            });
-
-            it("passes a closed one with the certificate's profile alone", async () => {
-                await closeGate();
-                assert.equal(await run(secure, "ReadApiAccessRules"), "200");
-                assert.equal(await run(secure, "ReadVms"), "200");
-                assert.equal(await run(bare, "ReadApiAccessRules"), "401/14");
-                assert.equal(await run(bare, "ReadVms"), "401/14");
-            });
-
-            it("needs it in a trusted session for what guards the gate alone", async () => {
-                await closeGate();
-                await openTrustedSession();
-                assert.equal(await run(secure, "ReadApiAccessRules"), "200");
-                assert.equal(await run(bare, "ReadVms"), "200");
-                assert.equal(await run(bare, "ReadApiAccessRules"), "401/14");
-            });
-
-            it("cannot read the other's form: the kinds are two", async () => {
-                const other = kind === "sdk" ? "osc-cli-secure" : "sdk-secure";
-                assert.match(await run(other, "ReadVms"), /^TypeError: .*unexpected keyword argument/);
-            });
-
-            it("has its two profiles and two others in the file, and after them nothing", async () => {
-                const profiles = JSON.parse(readFileSync(path(), "utf8")) as object;
-                assert.deepEqual(Object.keys(profiles).sort(), [
-                    "osc-cli-bare",
-                    "osc-cli-secure",
-                    "sdk-bare",
-                    "sdk-secure",
-                ]);
-                for (const state of states) {
-                    const live = await sdkProfile.read("id", state, context);
-                    assert.deepEqual(live?.state, state);
-                }
-            });
+    describe("osc-sdk-python", () => {
+        let python: string;
+        before(async function () {
+            this.timeout(360_000);
+            const environment = foundOrSkip(this, await findPythonTool("osc-sdk-python"));
+            ({ python } = environment);
+            states = [];
+            await writeAll();
         });
-    }
+        after(async () => {
+            await Promise.all(states.map((state) => sdkProfile.delete("id", state, context)));
+        });
+
+        async function run(profile: string, call: string): Promise<string> {
+            const { caFile } = emulator;
+            return runOscSdkPython({ python, home, caFile }, profile, call);
+        }
+        const secure = "sdk-secure";
+        const bare = "sdk-bare";
+
+        it("passes an open gate with either profile", async () => {
+            assert.equal(await run(bare, "ReadApiAccessRules"), "200");
+            assert.equal(await run(secure, "ReadApiAccessRules"), "200");
+        });
+
+        it("passes a closed one with the certificate's profile alone", async () => {
+            await closeGate();
+            assert.equal(await run(secure, "ReadApiAccessRules"), "200");
+            assert.equal(await run(secure, "ReadVms"), "200");
+            assert.equal(await run(bare, "ReadApiAccessRules"), "401/14");
+            assert.equal(await run(bare, "ReadVms"), "401/14");
+        });
+
+        it("needs it in a trusted session for what guards the gate alone", async () => {
+            await closeGate();
+            await openTrustedSession();
+            assert.equal(await run(secure, "ReadApiAccessRules"), "200");
+            assert.equal(await run(bare, "ReadVms"), "200");
+            assert.equal(await run(bare, "ReadApiAccessRules"), "401/14");
+        });
+
+        it("has its two profiles in the file, without drift", async () => {
+            const profiles = JSON.parse(readFileSync(path(), "utf8")) as object;
+            assert.deepEqual(Object.keys(profiles).sort(), ["sdk-bare", "sdk-secure"]);
+            for (const state of states) {
+                const live = await sdkProfile.read("id", state, context);
+                assert.deepEqual(live?.state, state);
+            }
+        });
+    });
 
     describe("the Go SDK, on which octl is built", () => {
         let program: string;
@@ -184,7 +160,7 @@ describe("clients configured by SdkProfile", function () {
             program = foundOrSkip(this, await findOscSdkGo()).path;
             states = [];
             await writeAll();
-            await write("sdk", "other", { accessKeyId: "OTHER", region: "us-east-2" });
+            await write("other", { accessKeyId: "OTHER", region: "us-east-2" });
         });
         after(() => {
             rmSync(join(home, ".osc"), { recursive: true, force: true });
@@ -201,12 +177,11 @@ describe("clients configured by SdkProfile", function () {
             }
         });
 
-        it("saves the file with drift only in osc-cli's format, and passes a closed gate after an update", async () => {
+        it("saves the file without drift, and passes a closed gate after an update", async () => {
             await run(["use", "sdk-secure"]);
             for (const state of states) {
                 const drifted = (await sdkProfile.read("id", state, context))?.state.driftedKeys ?? [];
-                assert.equal(drifted.length > 0, state.client === "osc-cli");
-                assert.equal(drifted.includes("client_certificate"), state.profile === "osc-cli-secure");
+                assert.deepEqual(drifted, []);
                 await sdkProfile.update("id", state, state, context);
                 assert.deepEqual((await sdkProfile.read("id", state, context))?.state, state);
             }
@@ -219,7 +194,7 @@ describe("clients configured by SdkProfile", function () {
     it("reads a profile of the SDKs' kind with osc-cli too, without a certificate and an endpoint", async function () {
         const environment = foundOrSkip(this, await findPythonTool("osc-sdk"));
         states = [];
-        await write("sdk", "plain", { endpoint: undefined });
+        await write("plain", { endpoint: undefined });
         // What it would call, and how it would sign, without calling anybody.
         const script = [
             "import sys",

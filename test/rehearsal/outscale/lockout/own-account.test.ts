@@ -18,6 +18,7 @@ import {
 import { allow } from "../../../support/outscale/rights";
 import { changesOf, OPENING, skipWherePlain, type Deployment } from "../../../support/shared/deployment";
 import { withRecordedStack } from "../../../support/shared/releases/recorded-stack";
+import { assertNarrows } from "../../../support/shared/releases/released-stacks";
 import { programsOf, releaseOf } from "../../../support/shared/releases/releases";
 import { failureOf } from "../../../support/shared/secrets";
 
@@ -238,17 +239,11 @@ describe("a stack of a release that recorded no account", function () {
         }));
 
     for (const release of ["0.1.0", "0.2.0"]) {
-        it(`admits any holder until a client leaves, and from then on only the clients: ${release}`, () =>
-            within(release, "readme", async ({ stack, account }) => {
-                const names = () => account.ruleDescribed("certificate-1").Cns;
-                const change = (clients: typeof README.clients) => ({
-                    program: mfa({ clients, backupIpRanges: ["192.0.2.10/32"] }),
-                });
-                await stack.up(change({ ...README.clients, bob: EC }));
-                assert.deepEqual(names(), []);
-                assert.match((await stack.up(change({ operator: EC, bob: EC }))).stdout, /- pipeline /);
-                assert.deepEqual([...names()].sort(), ["bob", "operator"]);
-                assert.deepEqual(changesOf(await stack.preview(change({ operator: EC, bob: EC }))), {});
+        it(`narrows its rule to the clients, as the preview shows: ${release}`, () =>
+            assertNarrows(`readme of ${release}`, {
+                authority: EC,
+                clients: { operator: EC, pipeline: EC },
+                backupIpRanges: ["192.0.2.10/32"],
             }));
     }
 });

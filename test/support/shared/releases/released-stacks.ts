@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { OutputMap } from "@pulumi/pulumi/automation";
 import { z } from "zod";
 import { emulateCluster } from "../../../../emulators/cloudhsm";
+import { AccountMfa, type AccountMfaArgs } from "pulumi-portcullis";
 import { hsmGround } from "../../cloudhsm/hsm-cluster";
 import { getsIn } from "../../ended-access/outscale";
 import { changesOf, type Deployment } from "../deployment";
@@ -138,6 +139,35 @@ export async function assertUpgrades(test: Skippable, recorded: ReleasedStack): 
                 Promise.resolve(recorded.program(home, { deletionProtection: false })),
             );
         assert.deepEqual(account.cas(), []);
+    });
+}
+
+/** Asserts that a program without `onlyClients` narrows the stored rules as its preview says, and changes no certificate. */
+export function assertNarrows(title: string, args: AccountMfaArgs): Promise<void> {
+    const program = () => ({ certificates: new AccountMfa("account", args).certificates });
+    return withRecordedStack({ ...findStack(title), program }, async (deployment) => {
+        const { stack, account } = deployment;
+        const [cas, outputs] = [account.cas(), await stack.outputs()];
+        const preview = await stack.preview();
+        assert.match(
+            preview.stdout,
+            /Who gets in at the account: 1 loses[^]*- anyone +with a certificate of/,
+        );
+        assert.doesNotMatch(preview.stdout, /\d gain/);
+        const update = await stack.up();
+        for (const { operation, urn } of [preview, update].flatMap(listChanges))
+            if (operation !== "update") assert.match(urn, /-rule-certificate-\d$/);
+        const rules = account.rules().filter(({ CaIds }) => CaIds.length > 0);
+        assert.deepEqual(
+            rules.map(({ Cns }) => Cns.toSorted()),
+            cas.map(() => Object.keys(args.clients).sort()),
+        );
+        assert.deepEqual([account.cas(), await stack.outputs()], [cas, outputs]);
+        assert.deepEqual(await listRefused(deployment, outputs), []);
+        const state = JSON.stringify(await stack.exportState({ showSecrets: true }));
+        // The release chose the first client.
+        assert.match(state, new RegExp(`operator\\\\?":\\\\?"${String(Object.keys(args.clients)[0])}`));
+        await stack.preview({ expectNoChanges: true });
     });
 }
 

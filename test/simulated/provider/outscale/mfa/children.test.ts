@@ -1,4 +1,4 @@
-/** AccountMfa's children in runs that leave some of them out, under resource options, and in older stacks. */
+/** AccountMfa's children in runs that leave some of them out, and under resource options. */
 import { describe, expect, it } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { OutscaleAccount } from "../../../../../emulators/outscale";
@@ -116,16 +116,6 @@ it("a rule that has reopened the account is deleted again, unless nobody is prot
     expect(await stack.expectRefusal(mfa({ protect: [] }))).toContain("`protect` is empty");
     await stack.up();
     expect(stack.listAdmitted()).toEqual(["ci", "operator"]);
-});
-
-it("an older release's rule admits any holder until a client leaves, and from then on only the clients", async () => {
-    const stack = new AccountStack();
-    await stack.up(mfa({ onlyClients: false }));
-    stack.omitProperties("onlyClients");
-    await stack.up();
-    expect(stack.account.ruleDescribed("certificate-1").Cns).toEqual([]);
-    await stack.up(mfa({ clients: { operator: EC } }));
-    expect(stack.account.ruleDescribed("certificate-1").Cns).toEqual(["operator"]);
 });
 
 it("no key, password or secret argument is printed, or stored unencrypted", async () => {

@@ -9,7 +9,7 @@ const whole: AccountMfaArgs = {
     accessKeys: { ci: { userName: "ci", lifetime: "60d" } },
     trustedSession: { maxAccessKeyExpiration: "90d", expire: { HAND: "70d" }, remove: ["OLD"] },
     profiles: {
-        secure: { client: "osc-cli", holder: "operator", accessKey: "ci", path: "/tmp/config.json" },
+        secure: { holder: "operator", accessKey: "ci", path: "/tmp/config.json" },
         own: { client: "sdk", holder: "operator", accessKey: { accessKeyId: "ID", secretKey: "SECRET" } },
     },
     bundles: { operator: { password: "a password of some length" } },
@@ -156,7 +156,6 @@ describe("profiles", () => {
             privateKeyPem: "⟦account-client-operator.privateKeyPem⟧",
         };
         expect(node(nodes, "account-profile-secure").inputs).toEqual({
-            client: "osc-cli",
             path: "/tmp/config.json",
             profile: "secure",
             accessKeyId: "⟦account-key-ci.accessKeyId⟧",

@@ -10,7 +10,7 @@ export const SECRET = "SK-TOP-SECRET-0123456789";
 
 export function inputsOf(over: Partial<SdkProfileInputs> = {}): SdkProfileInputs {
     return {
-        client: "osc-cli",
+        client: "sdk",
         profile: "secure",
         path: "~/.osc/config.json",
         accessKeyId: "AK",

@@ -34,7 +34,7 @@ const cases: [string, () => object, [string, string | RegExp][]][] = [
             endpoint: "http://api.eu-west-2.outscale.com",
         }),
         [
-            ["client", 'Use one of: "osc-cli", "sdk".'],
+            ["client", /^The only format is "sdk"/],
             ["profile", "Use 1 to 100 characters, without control characters."],
             ["path", "Use an absolute path, or one that begins with ~/."],
             ["accessKeyId", "Not an OUTSCALE key. Give only the key, without spaces or line breaks."],

@@ -28,7 +28,7 @@ describe("drift", () => {
             ...(parsed().secure as object),
             secret_key: "HIDDEN",
             region: "x",
-            x509_client_cert: null,
+            client_certificate: null,
         });
         const live = await read(state);
         expect(live).toMatchObject({
@@ -54,18 +54,16 @@ describe("drift", () => {
         const state = await create();
         changeTo(value);
         expect((await read(state))?.driftedKeys).toEqual(
-            ["access_key", "host", "https", "method", "region", "secret_key"].slice(
-                "access_key" in Object(value) ? 1 : 0,
-            ),
+            ["access_key", "region", "secret_key"].slice("access_key" in Object(value) ? 1 : 0),
         );
     });
 
     test("a certificate's file that is gone or another", async () => {
         const state = await create({ clientCertificate: holders.alice });
         rmSync(join(home, PEM));
-        expect((await read(state))?.driftedKeys).toEqual(["client_certificate"]);
+        expect((await read(state))?.driftedKeys).toEqual(["x509_client_cert", "x509_client_key"]);
         put(PEM, text(CONFIG));
-        expect((await read(state))?.driftedKeys).toEqual(["client_certificate"]);
+        expect((await read(state))?.driftedKeys).toEqual(["x509_client_cert", "x509_client_key"]);
     });
 
     test("the order of keys and the white space are none", async () => {

@@ -1,9 +1,10 @@
 /** SdkProfile owns only the keys that it writes. */
+import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { createProvider } from "../../../../../provider/engine/serve";
-import { sdkProfile } from "../../../../../provider/outscale/profile/sdk-profile";
+import { sdkProfile, type SdkProfileState } from "../../../../../provider/outscale/profile/sdk-profile";
 import { hashProfile } from "../../../../../provider/shared/files/drift";
-import { put, refusal, withOwnHome } from "../../engine/own-home";
+import { home, isThere, put, refusal, withOwnHome } from "../../engine/own-home";
 import { CONFIG, create, destroy, inputsOf, parsed, read, SECRET, text, update } from "./folder";
 
 withOwnHome();
@@ -47,9 +48,61 @@ test("an update does not begin to write a key that the user has set, even after 
     expect(parsed().secure).toEqual({ ...WRITTEN, endpoints: { api } });
 });
 
-test("a change of format removes the former format's keys", async () => {
-    await update(await create({ endpoint: api }), SDK);
-    expect(parsed().secure).toEqual(WRITTEN);
+describe("a stored profile for osc-cli", () => {
+    const PEM = ".osc/config.json.secure.pem";
+    const pair = { certificatePem: "CERTIFICATE", privateKeyPem: "KEY" };
+    const OTHER = '{"other" : { "host":"outscale.com" },\r\n';
+    const ADOPTED = '{ "access_key":"OLD", "method":"GET", "version":"2019" }';
+
+    /** Leaves the files and the state as 0.6.0 did, with a key of the user's in the profile. */
+    function store(adoption: Partial<SdkProfileState> = {}): SdkProfileState {
+        const written = {
+            ...WRITTEN,
+            ...{ endpoint: "https://gate.example", https: true, method: "POST" },
+            client_certificate: join(home, PEM),
+        };
+        put(CONFIG, `${OTHER}"secure":${JSON.stringify({ ...written, version: "2019" })}}`);
+        put(
+            PEM,
+            '# Written by pulumi-portcullis for the profile "secure" of config.json: do not edit.\nCERTIFICATE\nKEY\n',
+        );
+        const inputs = inputsOf({ client: "osc-cli", endpoint: api, clientCertificate: pair });
+        return { ...inputs, digest: hashProfile(written), driftedKeys: [], ...adoption };
+    }
+
+    test("is refused while the program has `client`, and is an update without it", () => {
+        const check = (client?: string) => sdkProfile.check({ ...inputsOf(), client }, new Date(), {});
+        expect(check("osc-cli").failures).toEqual([
+            { property: "client", reason: expect.stringContaining("Leave out `client`") },
+        ]);
+        expect(check().failures).toEqual([]);
+        const stored = { ...inputsOf({ client: "osc-cli" }), digest: "", driftedKeys: [] };
+        expect(sdkProfile.diff(stored, check().inputs, new Date())).toMatchObject({
+            changed: ["client"],
+            replaces: [],
+        });
+    });
+
+    test("has no drift, and its update replaces only the keys that it wrote", async () => {
+        const state = store();
+        expect(await read(state)).toEqual(state);
+        const certificate = text(PEM);
+        await update(state, { endpoint: api, clientCertificate: pair });
+        const files = { x509_client_cert: join(home, PEM), x509_client_key: join(home, PEM) };
+        expect(parsed().secure).toEqual({ ...WRITTEN, ...files, endpoints: { api }, version: "2019" });
+        expect([text().startsWith(OTHER), text(PEM)]).toEqual([true, certificate]);
+    });
+
+    test("is removed without the user's keys", async () => {
+        await destroy(store());
+        expect([text().startsWith(OTHER), parsed().secure]).toEqual([true, { version: "2019" }]);
+        expect(isThere(PEM)).toBe(false);
+    });
+
+    test("that was adopted is given back to the byte after its update", async () => {
+        await destroy(await update(store({ adopt: true, found: ADOPTED, keepsOtherKeys: true })));
+        expect(text()).toBe(`${OTHER}"secure":${ADOPTED}}`);
+    });
 });
 
 describe("an adopted profile", () => {
@@ -96,14 +149,6 @@ describe("a warning", () => {
             provider: createProvider(sdkProfile, () => undefined, undefined, undefined, print),
         };
     }
-
-    test("about osc-cli's format is printed once, and not for the default", async () => {
-        const { provider, printed } = startProvider();
-        const { inputs } = await provider.check({}, { ...inputsOf(), client: undefined });
-        expect([inputs.client, printed]).toEqual(["sdk", []]);
-        for (const profile of ["a", "b"]) await provider.check({}, inputsOf({ profile }));
-        expect(printed).toEqual([expect.stringMatching(/^warning: .*"osc-cli" is deprecated/)]);
-    });
 
     test("says that a rename leaves octl's mark on a profile without a key", async () => {
         const { provider, printed } = startProvider();

@@ -1,4 +1,4 @@
-/** SdkProfile: one profile is written, watched, and taken back, each in the form of its client. */
+/** SdkProfile: one profile is written, watched, and taken back. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { join } from "node:path";
 import { sdkProfile } from "../../../../../provider/outscale/profile/sdk-profile";
@@ -22,30 +22,6 @@ const PEM = ".osc/config.json.secure.pem";
 const endpoint = "https://gate.example:8443/api/v1";
 
 describe("what each client reads", () => {
-    test("osc-cli", async () => {
-        await create({ clientCertificateFile: "~/c.pem" });
-        expect(parsed()).toEqual({
-            secure: {
-                access_key: "AK",
-                secret_key: SECRET,
-                host: "outscale.com",
-                https: true,
-                method: "POST",
-                region: "eu-west-2",
-                client_certificate: join(home, "c.pem"),
-            },
-        });
-        await create({ profile: "bare", endpoint });
-        expect(parsed().bare).toEqual({
-            access_key: "AK",
-            secret_key: SECRET,
-            endpoint: "https://gate.example:8443",
-            https: true,
-            method: "POST",
-            region: "eu-west-2",
-        });
-    });
-
     test("the SDKs", async () => {
         await create({ client: "sdk", clientCertificateFile: "~/c.pem", endpoint });
         expect(parsed().secure).toEqual({
@@ -60,8 +36,8 @@ describe("what each client reads", () => {
         expect(parsed().bare).toEqual({ access_key: "AK", secret_key: SECRET, region: "eu-west-2" });
     });
 
-    test.each(["osc-cli", "sdk"] as const)("this package reads what it wrote for %s", async (client) => {
-        await create({ client, clientCertificate: holders.alice, region: "us-east-2", endpoint });
+    test("this package reads what it wrote", async () => {
+        await create({ clientCertificate: holders.alice, region: "us-east-2", endpoint });
         const settings = resolveSettings({
             arguments: { profile: "secure" },
             environment: {},
@@ -132,7 +108,7 @@ describe("a life", () => {
         expect(bob.digest).toBe(alice.digest);
         await update(bob);
         expect(isThere(PEM)).toBe(false);
-        expect(parsed().secure).not.toHaveProperty("client_certificate");
+        expect(parsed().secure).not.toHaveProperty("x509_client_cert");
     });
 
     test("a name that is no file name has its certificate under another", async () => {

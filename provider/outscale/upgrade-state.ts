@@ -1,0 +1,113 @@
+/**
+ * Upgrades what any release has stored of an OUTSCALE account to one shape (docs/adr/0022). `null` stands for what a
+ * release never recorded, and the rest of the state cannot supply.
+ */
+import { z } from "zod";
+import { isSameJson } from "../engine/changes";
+import { listedCertificateSchema, type CertificateList } from "../pki/clients/history";
+import { optionalExpiration } from "./dates";
+import { accessSummarySchema, listHolders, type AccessSummary } from "./plan/access-summary";
+import { accountRecordSchema, ownedKeySchema } from "./policy/account-record";
+
+type Properties = Readonly<Record<string, unknown>>;
+
+const finalProofSchema = z.looseObject({
+    rules: z.array(z.looseObject({ name: z.string() })),
+    protect: z.array(z.looseObject({ name: z.string() })),
+    certificates: z.record(z.string(), z.string()).optional(),
+    clientCertificates: z.array(z.looseObject({ certificatePem: z.string() })).default([]),
+    restores: z.unknown().default([]),
+});
+
+/**
+ * Upgrades AccountMfa's saved outputs. Before 0.3.0, only the final proof's state described the last deployment, and
+ * only its certificate showed the operator.
+ */
+export function upgradeSavedOutputs(
+    saved: Properties,
+    children: readonly { readonly suffix: string; readonly outputs: Properties }[],
+): Properties {
+    if (typeof saved.lastDeployment === "object" && saved.lastDeployment !== null) return saved;
+    const proof = finalProofSchema.safeParse(
+        children.find(({ suffix }) => suffix === "settled")?.outputs,
+    ).data;
+    if (proof === undefined) return saved;
+    const { protect, certificates = {}, clientCertificates, restores } = proof;
+    const presented = clientCertificates[0]?.certificatePem.trim();
+    const operator = [
+        ...children
+            .filter(({ suffix }) => suffix.startsWith("client-"))
+            .map(({ suffix, outputs: client }) => [suffix.slice("client-".length), client.certificatePem]),
+        ...protect.map(({ name, certificatePem: pem }) => [name, certificates[String(pem)] ?? pem]),
+    ].find(([, pem]) => String(pem).trim() === presented)?.[0];
+    // 0.1.0 did not mark the default rules that stay.
+    const rules = proof.rules.map((rule) =>
+        ["default-rule", "cockpit-rule"].includes(rule.name) ? { ...rule, isKept: true } : rule,
+    );
+    const lastDeployment = { rules, protect, certificates, clientCertificates, restores, operator };
+    return { ...saved, lastDeployment };
+}
+
+const listSchema = z.array(listedCertificateSchema).optional();
+const { shape } = accessSummarySchema;
+const planSchema = z.object({
+    holders: shape.holders.optional(),
+    opens: shape.opens.catch([]),
+    left: shape.left.catch([]),
+    authorities: shape.authorities.catch({}),
+    onlyClients: z.boolean().nullable().catch(null),
+    certificateList: listSchema,
+    secretSummary: z.object({ certificateList: listSchema }).optional().catch(undefined),
+    refusedSince: z.record(z.string(), z.string()).catch({}),
+});
+
+export interface StoredPlan extends AccessSummary {
+    /** Before 0.4.0, and in a plan outside AccountMfa, only `holders` and `left` describe the certificates. */
+    readonly certificateList: CertificateList | null;
+    /** When the rules stopped accepting each refused certificate, by serial number. */
+    readonly refusedSince: Readonly<Record<string, string>>;
+    /** Null for as long as the rules are those of 0.2.0 or earlier, which admit any common name by default. */
+    readonly onlyClients: boolean | null;
+    /** Before 0.6.0, `opens` said neither which CA a row is for, nor whether a rule admits any common name. */
+    readonly hasCompleteRows: boolean;
+}
+
+/** Upgrades an ApiAccessPlan's inputs or state. One of 0.1.0 has no summary, and becomes null like a new one. */
+export const storedPlanSchema = planSchema.transform((plan): StoredPlan | null => {
+    const { holders, secretSummary, ...rest } = plan;
+    if (holders === undefined) return null;
+    const certificateList = secretSummary?.certificateList ?? plan.certificateList ?? null;
+    const hasCompleteRows = plan.opens.some(({ authority }) => authority !== undefined);
+    return { ...rest, holders, certificateList, hasCompleteRows };
+});
+
+/** @param authorityPems the possible issuers, which `holders` names only by their fingerprints */
+export function readPlanList(plan: StoredPlan, authorityPems: readonly string[]): CertificateList {
+    return plan.certificateList ?? listHolders(plan, authorityPems);
+}
+
+/** Checks whether a plan without a list of certificates needs none: its `holders` say all that the list would. */
+export function isListImplied({ holders = [] }: Partial<AccessSummary>, list: CertificateList): boolean {
+    const stored = holders.map(({ name, until = "" }) => `${name} ${until} current`);
+    const listed = list.map(({ holder, notAfter, status }) => `${holder} ${notAfter} ${status}`);
+    return isSameJson(stored.sort(), listed.sort());
+}
+
+/** Upgrades a KeyAudit's state. Without `keys`, they are those that it found, with its changes. */
+export const storedAuditSchema = z
+    .object({
+        found: accountRecordSchema,
+        keys: z.array(ownedKeySchema).optional(),
+        record: z.unknown().optional(),
+        dates: z.record(z.string(), z.string()).default({}),
+        remove: z.array(z.string()).catch([]),
+    })
+    .transform(({ found, keys, record, dates, remove }) => ({
+        record,
+        remove,
+        keys:
+            keys ??
+            found.keys
+                .filter(({ accessKeyId }) => !remove.includes(accessKeyId))
+                .map((key) => ({ ...key, ...optionalExpiration(dates[key.accessKeyId]) })),
+    }));
