@@ -162,7 +162,13 @@ const FOR_REHEARSAL: readonly Entry[] = [
     ...SDK_VERSIONS.map((version) => download(`Pulumi's SDK ${version}`, () => findSdk(version), "shared")),
     ...Object.entries(PACKAGE_MANAGERS).map(([name, install]) => download(name, install, "shared")),
     ...releasesWith("components.ts").map(({ name }) =>
-        build(`the release ${name}`, () => buildRelease(name), "vault", "shared"),
+        build(
+            `the release ${name}`,
+            () => buildRelease(name),
+            "vault",
+            "shared",
+            ...(name === "0.6.0" ? (["kubernetes"] as const) : []),
+        ),
     ),
 ];
 

@@ -57,7 +57,7 @@ export function buildCertificateAlerts(
                 labels: buildLabels(severities.urgent),
                 annotations: {
                     summary: `The Gateway ${gatewayName} has no certificate that is reported as ready in ${secretName}.`,
-                    description: `${location} ${hint} If the Certificate is missing, check that cert-manager's Gateway API support is on. If it is ready, check that Prometheus scrapes cert-manager.`,
+                    description: `${location} ${hint} If the Certificate is ready, check that Prometheus scrapes cert-manager.`,
                 },
             },
             {

@@ -71,7 +71,7 @@ export interface CertificateDefaultsArgs {
     renewBeforePercentage?: pulumi.Input<number>;
 }
 
-/** The secret with a listener's certificate. References that Gateway API allows but cert-manager ignores are refused. */
+/** The secret with a listener's certificate. References that cert-manager cannot issue into are refused. */
 export interface CertificateRefArgs {
     /** @remedy Set it to the name of the secret. */
     name: pulumi.Input<string>;
@@ -86,12 +86,12 @@ export interface CertificateRefArgs {
 export interface ListenerTlsArgs {
     /** Default: "Terminate". "Passthrough" is refused, because no certificate would be issued. */
     mode?: pulumi.Input<string>;
-    /** Exactly one secret. Default: the only secret in `certificates`, or the one named by `secretPerListener`. */
-    certificateRefs?: pulumi.Input<pulumi.Input<CertificateRefArgs>[]>;
     /**
-     * Whether you supply the certificate in the secret, so that cert-manager must not overwrite it. Requires
-     * `secretPerListener` or `certificates`. Default: false.
+     * Exactly one secret. Without `certificates` or `ownCertificate`, its name cannot be an output. Default: the only
+     * secret in `certificates`, or the one named by `secretPerListener`.
      */
+    certificateRefs?: pulumi.Input<pulumi.Input<CertificateRefArgs>[]>;
+    /** Whether you supply the certificate in the secret, so that none is issued into it. Default: false. */
     ownCertificate?: boolean;
 }
 
@@ -230,13 +230,13 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     gatewayClassName?: pulumi.Input<string>;
     /**
      * Adds the listeners to this Gateway with a ListenerSet in `namespace`, instead of creating a Gateway. Requires Gateway API
-     * 1.5, a Gateway whose `allowedListeners` allows the namespace, and `enableListenerSets` of cert-manager.
+     * 1.5, and a Gateway whose `allowedListeners` allows the namespace.
      */
     parentGateway?: ParentGatewayArgs;
     /** Namespaces whose ListenerSets may add listeners to this Gateway. Default: none. */
     allowedListeners?: AllowedNamespacesArgs;
     /**
-     * The issuer of the certificates. It is set in an annotation of the Gateway, or in each of `certificates` if they are set.
+     * The issuer of the certificates.
      *
      * @remedy Set it to one of the issuers of CertIssuers, or to { name, kind }.
      */
@@ -248,17 +248,15 @@ export interface GatewayTlsArgs extends ReadinessArgs {
      */
     listeners: ListenerArgs[];
     /**
-     * Certificates to create, keyed by secret name. Each listener must use one of these secrets, and the Gateway gets
-     * no issuer annotation. Default: none, and `secretPerListener` decides which certificates are issued.
+     * Certificates to create, keyed by secret name. Each listener must use one of these secrets, unless it has
+     * `ownCertificate`. Default: one for each secret that the listeners use.
      */
     certificates?: Record<string, CertificateArgs>;
     /**
-     * Whether each listener has a separate certificate, in the secret `<gatewayName>-<listener>-tls`. If false, all
-     * listeners share `<gatewayName>-tls`, and browsers may reuse a connection for another listener's host. That certificate
-     * comes from the Gateway's annotations, which is deprecated. With `certificates`, only false is allowed: it accepts
-     * that listeners share one of them.
-     * Default: the last deployment's value. For a new Gateway, the default is true,
-     * unless `certificateRefs` or cert-manager annotations are set, or `annotations` is an output.
+     * Whether each listener without `certificateRefs` has a separate certificate, in the secret
+     * `<gatewayName>-<listener>-tls`. If false, they share `<gatewayName>-tls`, and browsers may reuse a connection for
+     * another listener's host. With `certificates`, only false is allowed: it accepts that listeners share one of them.
+     * Default: true.
      */
     secretPerListener?: boolean;
     /** Routes by name. Default: none. */
@@ -266,7 +264,7 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     /**
      * Whether to add an HTTP listener that redirects the listeners' host names to HTTPS, with status 301. It uses port
      * 80, unless you set `port`. All hosts are redirected to `httpsPort`, the port that browsers use, which is 443
-     * unless you set it. Without it, a deployed redirect to a listener's own port stays. Default: false.
+     * unless you set it. It is required while a deployed redirect goes to another port. Default: false.
      */
     redirectHttp?: boolean | { port?: number; httpsPort?: number };
     /**
@@ -279,9 +277,9 @@ export interface GatewayTlsArgs extends ReadinessArgs {
     infrastructure?: InfrastructureArgs;
     /** The addresses at which clients reach the Gateway, at most 16. Default: the controller chooses. */
     addresses?: pulumi.Input<pulumi.Input<AddressArgs>[]>;
-    /** Extra annotations for the Gateway. An annotation that cert-manager would ignore on a Gateway is refused. */
+    /** Extra annotations for the Gateway. Those that begin with `cert-manager.io/` are refused. */
     annotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-    /** Labels for all objects. cert-manager copies the Gateway's labels to the Certificates that it creates. */
+    /** Labels for all objects. */
     labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** Whether `destroy` and removing the component are refused. Either would take its hosts offline. Default: true. */
     deletionProtection?: boolean;

@@ -1,8 +1,10 @@
 /** Declares the cert-manager Certificates of GatewayTls, and delays Gateway changes until they are ready. */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import type { CheckFailure } from "../../../provider/engine/resource";
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { isDeferred } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
 import { inform, warn } from "../../shared/warn";
@@ -14,14 +16,15 @@ import {
     toCustomTimeouts,
     WAIT_ANNOTATIONS,
 } from "../readiness";
-import type { IssuerArgs } from "./args";
+import type { CertificateArgs, GatewayTlsArgs, IssuerArgs } from "./args";
 import {
     buildDeclaredCertificate,
-    buildListenerCertificate,
+    buildDefaultCertificate,
+    readReferencedName,
     type ObjectInputs,
     type InputContext,
 } from "./inputs";
-import { listManagedListeners, getListenerSecretName } from "./listeners";
+import { getDefaultSecretName, getListenerSecretName, getSharedSecretName, isManaged } from "./listeners";
 import { decideWait } from "./secret-moves";
 import type { GatewayPlan } from "./plan";
 import { declareObject, type DeclaredObject, type OwningComponent } from "./resources";
@@ -39,41 +42,57 @@ export interface DeclaredCertificate {
     readonly usable: Promise<void>;
 }
 
+/** No listener or secret can have this name. */
+const SHARED_SUFFIX = "_shared";
+
 interface CertificateSource {
-    /** Ends the Pulumi name: the listener's name (`secretPerListener`) or the secret's (`certificates`). */
+    /** Ends the Pulumi name: the secret's name if the program states it, or else the listener's or `SHARED_SUFFIX`. */
     readonly suffix: string;
-    /** The suffix in the other mode. It becomes an alias, so that switching modes keeps the Certificate. */
+    /** The suffix in the other case. It becomes an alias, so that stating a default name keeps the Certificate. */
     readonly aliasSuffix: Promise<string | undefined>;
     readonly inputs: ObjectInputs;
     readonly issuer: IssuerArgs;
 }
 
-export function declareCertificates(
-    context: CertificateContext,
-    isPerListener: boolean,
-): readonly DeclaredCertificate[] {
+/** Refuses the secrets' names that cannot become a resource's name. */
+export function checkReferencedNames({ certificates, listeners }: GatewayTlsArgs): readonly CheckFailure[] {
+    const reason =
+        "The secret's name is an output, so no Certificate can be declared for it. Set ownCertificate if the secret contains your own certificate. Otherwise use a plain string, or declare the secret in `certificates`.";
+    return listeners.flatMap((listener, index) =>
+        certificates === undefined && isManaged(listener) && isDeferred(readReferencedName(listener))
+            ? [{ property: `listeners[${index}].tls.certificateRefs`, reason }]
+            : [],
+    );
+}
+
+export function declareCertificates(context: CertificateContext): readonly DeclaredCertificate[] {
     const { args } = context;
     const gatewayName = valueIfKnown(pulumi.output(context.gatewayName));
-    const managedListeners = listManagedListeners(args.listeners);
-    const sources: readonly CertificateSource[] = isPerListener
-        ? args.listeners
-              .filter(({ name }) => managedListeners.includes(name))
-              .map((listener) => ({
-                  suffix: listener.name,
-                  aliasSuffix: gatewayName.then(
-                      (gateway) => gateway && getListenerSecretName(gateway, listener.name),
-                  ),
-                  inputs: buildListenerCertificate(context, listener),
-                  issuer: args.issuer,
-              }))
-        : Object.entries(args.certificates ?? {}).map(([secret, certificateArgs]) => ({
-              suffix: secret,
-              aliasSuffix: gatewayName.then((gateway = "") =>
-                  managedListeners.find((name) => getListenerSecretName(gateway, name) === secret),
-              ),
-              inputs: buildDeclaredCertificate(context, secret, certificateArgs),
-              issuer: certificateArgs.issuer ?? args.issuer,
-          }));
+    const managed = args.listeners.filter(isManaged);
+    const referenced = managed.map(readReferencedName).filter((secret) => typeof secret === "string");
+    const named = args.certificates ?? Object.fromEntries(referenced.map((secret) => [secret, {}] as const));
+    const unnamed = args.certificates ? [] : managed.filter(({ tls }) => tls?.certificateRefs === undefined);
+    const isShared = args.secretPerListener === false;
+    const sources: readonly CertificateSource[] = [
+        ...(isShared ? unnamed.slice(0, 1) : unnamed).map((listener) => ({
+            suffix: isShared ? SHARED_SUFFIX : listener.name,
+            aliasSuffix: gatewayName.then(
+                (gateway) => gateway && getDefaultSecretName(args, gateway, listener.name),
+            ),
+            inputs: buildDefaultCertificate(context, listener, isShared ? unnamed : [listener]),
+            issuer: args.issuer,
+        })),
+        ...Object.entries<CertificateArgs>(named).map(([secret, certificateArgs]) => ({
+            suffix: secret,
+            aliasSuffix: gatewayName.then((gateway = "") =>
+                secret === getSharedSecretName(gateway)
+                    ? SHARED_SUFFIX
+                    : managed.find(({ name }) => getListenerSecretName(gateway, name) === secret)?.name,
+            ),
+            inputs: buildDeclaredCertificate(context, secret, certificateArgs),
+            issuer: certificateArgs.issuer ?? args.issuer,
+        })),
+    ];
     return sources.map((source) => declareCertificate(context, source));
 }
 

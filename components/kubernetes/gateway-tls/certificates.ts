@@ -68,25 +68,19 @@ export function resolveDnsNames(
     return dnsNames ?? removeCoveredNames(listHostNames(listeners, secretName));
 }
 
-/**
- * Lists the secrets that cert-manager issues into (not those that the user fills), with their host names.
- * @param declaresCertificates whether GatewayTls creates the Certificates; those omit names that a wildcard covers
- */
+/** Lists the secrets that cert-manager issues into (not those that the user fills), with their host names. */
 export function listMonitoredCertificates(
     hosts: readonly ServedHost[],
-    declaresCertificates: boolean,
-    findExplicitDnsNames: (secretName: string) => readonly string[] | undefined,
+    findExplicitDnsNames: (secretName: string) => string[] | undefined,
 ): readonly MonitoredCertificate[] {
     const managedHosts = hosts.filter(({ hasOwnCertificate }) => !hasOwnCertificate);
-    return [...new Set(managedHosts.map(({ secretName }) => secretName))].map((secretName) => {
-        const names = listHostNames(hosts, secretName);
-        const hostNames =
-            findExplicitDnsNames(secretName) ?? (declaresCertificates ? removeCoveredNames(names) : names);
-        return { secretName, hostNames };
-    });
+    return [...new Set(managedHosts.map(({ secretName }) => secretName))].map((secretName) => ({
+        secretName,
+        hostNames: resolveDnsNames(secretName, { dnsNames: findExplicitDnsNames(secretName) }, hosts),
+    }));
 }
 
-export function chooseCommonName(names: readonly string[]): string | undefined {
+function chooseCommonName(names: readonly string[]): string | undefined {
     return names.find((name) => Buffer.byteLength(name) <= MAX_COMMON_NAME_BYTES);
 }
 
@@ -95,7 +89,7 @@ export function findCoveringWildcard(name: string, names: readonly string[]): st
     return names.find((other) => other !== name && certificateCovers(other, name));
 }
 
-export function listHostNames(hosts: readonly ServedHost[], secretName: string): readonly string[] {
+function listHostNames(hosts: readonly ServedHost[], secretName: string): readonly string[] {
     return hosts
         .filter((host) => host.secretName === secretName && !host.hasOwnCertificate)
         .map(({ hostname }) => hostname);

@@ -3,11 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { readField, type ListRows, type Row, type Rule } from "../../shared/access/gains";
 import { readLifetime, readPairs, readText } from "../../shared/access/unchecked-arguments";
-import type { AllowedNamespacesArgs, CertificateArgs, GatewayTlsArgs } from "./args";
+import type { AllowedNamespacesArgs, CertificateArgs } from "./args";
+import type { GatewayTlsSettings } from "./checks/gateway-schema";
+import { listDeployedPorts } from "./checks/redirects";
 import { resolveTiming } from "./renewal";
+import { groupRedirects } from "./routes";
 
-const readAnnotated: Rule[0] = (annotations) =>
-    readLifetime(Reflect.get(new Object(annotations), "cert-manager.io/duration") ?? "2160h");
+const toAnnotatedDuration = (annotations: unknown): unknown =>
+    Reflect.get(new Object(annotations), "cert-manager.io/duration");
 /** Reads what keeps namespaces out. */
 const readLimits: Rule[0] = (allowed) =>
     typeof allowed === "string"
@@ -19,10 +22,12 @@ const toAllowed = (from: unknown): unknown =>
 const LONGER = { so: "certificates last longer" };
 const EXPOSED = { lifted: "other clients may reach the listeners" };
 const PLACE: Rule = [readText("none"), EXPOSED];
+const REDIRECTED: Rule = [readText(), { lifted: "browsers are sent to another port" }];
 const INTERNAL: Rule = [readPairs(/^[^=]*load-?balancer(?!.*=false$).*(internal|source-ranges)/i), EXPOSED];
 
-export function compareGateway(args: GatewayTlsArgs): ListRows {
+export function compareGateway(args: GatewayTlsSettings): ListRows {
     const { listeners, certificates, annotations, infrastructure, parentGateway: parent } = args;
+    const [redirect] = groupRedirects(args);
     return (readChild, children) => {
         // A new or renamed Certificate is compared with the longest one.
         const [longest] = children
@@ -47,7 +52,10 @@ export function compareGateway(args: GatewayTlsArgs): ListRows {
             const seconds = pulumi
                 .output({ validity: own.validity, limits: (own.issuer ?? args.issuer).limits })
                 .apply((known) => resolveTiming(known, { name: "", kind: "", ...known }).duration / 1_000);
-            const last = readChild(`certificate-${key}`, "spec.duration") ?? longest;
+            const last =
+                readChild(`certificate-${key}`, "spec.duration") ??
+                longest ??
+                read("metadata.annotations", toAnnotatedDuration);
             return [argument, last, seconds, [readLifetime, LONGER]];
         };
         const names = [read("spec.listeners")?.deployed].flat().map((each) => readField(each, "name"));
@@ -64,6 +72,10 @@ export function compareGateway(args: GatewayTlsArgs): ListRows {
                 compareValidity(`certificates["${key}"].validity`, key, each),
             ),
             compareAllowed("allowedListeners", "allowedListeners", args.allowedListeners),
+            ...listDeployedPorts(children).map(
+                (last): Row | undefined =>
+                    redirect && ["redirectHttp.httpsPort", last, redirect.httpsPort, REDIRECTED],
+            ),
             ["gatewayClassName", read("spec.gatewayClassName"), args.gatewayClassName, PLACE],
             parent && ["parentGateway", read("spec.parentRef.name"), parent.name, PLACE],
             parent && [
@@ -72,7 +84,6 @@ export function compareGateway(args: GatewayTlsArgs): ListRows {
                 parent.namespace ?? args.namespace,
                 PLACE,
             ],
-            ["annotations", read("metadata.annotations"), annotations, [readAnnotated, LONGER]],
             ["annotations", read("metadata.annotations"), annotations, INTERNAL],
             [
                 "infrastructure",

@@ -1,23 +1,24 @@
 /** Defines the GatewayTls component: a Gateway whose TLS certificates cert-manager issues and renews. */
 import * as pulumi from "@pulumi/pulumi";
+import type { CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { reportGains } from "../../shared/access/gains";
+import { isUpserting } from "../../shared/cluster/existing-objects";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { findArgFailures } from "../../shared/arguments/parse-args";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
 import { warn } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
+    checkReferencedNames,
     declareCertificates,
     type CertificateContext,
     type DeclaredCertificate,
 } from "./certificate-resources";
-import { reviewCertificateChanges } from "./checks/certificate-changes";
+import { findKeptKeyWarnings } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
-import type { KnownSettings } from "./checks/gateway-schema";
-import { findRedirectWarnings, listKeepablePorts, readKeptPorts } from "./checks/redirects";
-import { reviewServedHosts } from "./checks/served-hosts";
+import { checkRedirectChange } from "./checks/redirects";
+import { reviewAnnotatedSecrets, reviewServedHosts } from "./checks/served-hosts";
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
@@ -36,7 +37,6 @@ import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
 import { groupRedirects } from "./routes";
 import { createGatewaySchema } from "./schema";
-import { inferSecretPerListener, mayRelyOnAnnotations } from "./shared-certificate";
 import { Component } from "../../shared/component";
 
 /** The warning for a user who sets `retainOnDelete` on the component. */
@@ -63,38 +63,21 @@ export class GatewayTls extends Component {
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
+        throwIfFailures("GatewayTls", name, checkReferencedNames(settings));
         const owner = { component: this, name, args: settings };
         const { readChildren, ...childContext } = this.createChildContext(settings);
         const deployed = {
             ...childContext,
             readChildren: async () => (await readChildren()).filter((child) => !isStatusRead(child)),
         };
-        const explicitPerListener = settings.certificates === undefined ? settings.secretPerListener : false;
-        // If the program does not choose, keep the last deployment's choice. A new Gateway gets the default.
-        const isPerListener =
-            explicitPerListener === undefined
-                ? inferSecretPerListener(this, !mayRelyOnAnnotations(settings))
-                : Promise.resolve(explicitPerListener);
-        const keptPorts =
-            listKeepablePorts(settings).length > 0 ? readKeptPorts(deployed, settings) : undefined;
-        const plan = validateAndPlan(
-            owner,
-            deployed,
-            explicitPerListener === undefined ? isPerListener : undefined,
-            keptPorts,
-        );
+        const plan = validateAndPlan(owner, deployed);
         // `gate` delays an input until validation has passed.
         const gate = createInputGate(plan);
         const gatewayName = settings.gatewayName ?? name;
-        const context = { ...owner, gatewayName, isPerListener, gate, deployed, plan };
-        const certificates =
-            explicitPerListener === undefined
-                ? isPerListener.then((perListener) => declareCertificates(context, perListener))
-                : declareCertificates(context, explicitPerListener);
+        const context = { ...owner, gatewayName, gate, deployed, plan };
+        const certificates = declareCertificates(context);
         const gateway = declareGateway(context, certificates);
-        const routes =
-            keptPorts?.then((ports) => declareRoutes(context, gateway.resource, ports)) ??
-            declareRoutes(context, gateway.resource, []);
+        const routes = declareRoutes(context, gateway.resource);
         reportGains(deployed, compareGateway(settings));
         const afterVerification = createInputGate(
             verifyWithController(context, { gateway, routes, certificates, readChildren }),
@@ -113,8 +96,6 @@ export class GatewayTls extends Component {
             namespace: this.namespace,
             secretNames: this.secretNames,
             hostNames: this.hostNames,
-            // Stored so that the next update keeps this choice if the program does not set it.
-            secretPerListener: isPerListener,
         });
     }
 }
@@ -122,63 +103,42 @@ export class GatewayTls extends Component {
 /**
  * Compares the arguments with the last deployment, and returns the planned Kubernetes objects.
  * `claimObjects` rejects objects that another component declares.
- * @param inferredPerListener the value to use for `secretPerListener`, if the program does not set it
- * @param inferredPorts the ports that deployed redirects keep, if there can be any
  */
 function validateAndPlan(
     { component, name, args }: OwningComponent,
     deployed: DeployedContext,
-    inferredPerListener: Promise<boolean> | undefined,
-    inferredPorts: Promise<readonly number[]> | undefined,
 ): Promise<GatewayPlan | undefined> {
-    const needsState = inferredPerListener !== undefined || inferredPorts !== undefined;
-    const initialCheck = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
-        // `claimObjects` needs the final plan. If that depends on the last deployment, it is called below instead.
+    const planned = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
         const plan = planGateway(name, resolvedArgs);
-        if (!needsState) claimObjects(component, name, plan);
-        return { resolvedArgs, plan };
+        claimObjects(component, name, plan);
+        return plan;
     });
-    return Promise.all([initialCheck, inferredPerListener, inferredPorts, deployed.readChildren()]).then(
-        async ([initial, isPerListener, keptPorts = [], children]) => {
-            if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
-            if (initial === undefined) {
-                if (children.length > 0) warn(UNKNOWN_WARNING, component);
-                return undefined;
-            }
-            const plan = await deployed.guard(() => {
-                if (!needsState) return initial.plan;
-                const settings =
-                    isPerListener === true
-                        ? checkPerListener(name, initial.resolvedArgs)
-                        : initial.resolvedArgs;
-                const finalPlan = planGateway(name, settings, keptPorts);
-                claimObjects(component, name, finalPlan);
-                return finalPlan;
-            });
-            const certificateReview = reviewCertificateChanges(children, plan);
-            const waitForReady = (await isRenderingYaml(component)) ? false : args.waitForReady;
-            const hostReview = reviewServedHosts(children, plan, waitForReady);
-            await deployed.guard(() => {
-                throwIfFailures("GatewayTls", name, [...certificateReview.failures, ...hostReview.failures]);
-            });
-            const warnings = [
-                ...plan.warnings,
-                ...certificateReview.warnings,
-                ...hostReview.warnings,
-                ...findRenameWarnings(children, plan),
-                ...findRedirectWarnings(children, initial.resolvedArgs, keptPorts),
-            ];
-            for (const warning of warnings) warn(warning, component);
-            return plan;
-        },
-    );
-}
-
-/** Checks the arguments again, because the constructor did not know yet that `secretPerListener` would be true. */
-function checkPerListener(name: string, args: KnownSettings): KnownSettings {
-    const settings = { ...args, secretPerListener: true };
-    throwIfFailures("GatewayTls", name, findArgFailures("GatewayTls", settings, createGatewaySchema(name)));
-    return settings;
+    const refuse = (failures: readonly CheckFailure[]) =>
+        deployed.guard(() => {
+            throwIfFailures("GatewayTls", name, failures);
+        });
+    return Promise.all([planned, deployed.readChildren()]).then(async ([plan, children]) => {
+        if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
+        await refuse(checkRedirectChange(children, args));
+        if (plan === undefined) {
+            if (children.length > 0) warn(UNKNOWN_WARNING, component);
+            return undefined;
+        }
+        const isRendering = await isRenderingYaml(component);
+        const reviews = [
+            reviewAnnotatedSecrets(children, plan, isRendering || (await isUpserting(component))),
+            reviewServedHosts(children, plan, isRendering ? false : args.waitForReady),
+        ];
+        await refuse(reviews.flatMap(({ failures }) => failures));
+        const warnings = [
+            ...plan.warnings,
+            ...findKeptKeyWarnings(children, plan),
+            ...reviews.flatMap((review) => review.warnings),
+            ...findRenameWarnings(children, plan),
+        ];
+        for (const warning of warnings) warn(warning, component);
+        return plan;
+    });
 }
 
 function getGatewaySuffix({ parentGateway }: GatewayTlsArgs): string {
@@ -197,29 +157,23 @@ function rejectGatewayRename(deployed: DeployedContext, args: GatewayTlsArgs): P
 
 function declareGateway(
     context: CertificateContext,
-    certificates: readonly DeclaredCertificate[] | Promise<readonly DeclaredCertificate[]>,
+    certificates: readonly DeclaredCertificate[],
 ): ControlledObject {
     const { args } = context;
-    const listResources = (items: readonly DeclaredCertificate[]) => items.map(({ resource }) => resource);
-    const certificatesUsable = Promise.resolve(certificates).then((items) =>
-        Promise.all(items.map(({ usable }) => usable)),
-    );
-    const after =
-        certificates instanceof Promise ? certificates.then(listResources) : listResources(certificates);
+    const certificatesUsable = Promise.all(certificates.map(({ usable }) => usable));
+    const after = certificates.map(({ resource }) => resource);
     const suffix = getGatewaySuffix(args);
     const kind = args.parentGateway === undefined ? "Gateway" : "ListenerSet";
     const gate = createInputGate(Promise.all([context.plan, certificatesUsable, checkClassChange(context)]));
     const inputs = buildGateway({ ...context, gate });
-    const annotationSources = [args.annotations, args.certificates === undefined && args.issuer];
-    const resource = declareObject(context, suffix, kind, inputs, { after, annotationSources });
+    const resource = declareObject(context, suffix, kind, inputs, {
+        after,
+        annotationSources: args.annotations,
+    });
     return { suffix, kind, inputs, resource };
 }
 
-function declareRoutes(
-    context: CertificateContext,
-    gateway: pulumi.Resource,
-    keptPorts: readonly number[],
-): readonly ControlledObject[] {
+function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): readonly ControlledObject[] {
     const { args } = context;
     const declare = (suffix: string, kind: "HTTPRoute" | "TLSRoute", inputs: ObjectInputs) => {
         const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });
@@ -231,7 +185,7 @@ function declareRoutes(
     });
     return [
         ...routes,
-        ...groupRedirects(args, keptPorts).map((group) =>
+        ...groupRedirects(args).map((group) =>
             declare(`redirect-${group.suffix}`, "HTTPRoute", buildRedirect(context, group)),
         ),
     ];

@@ -6,27 +6,14 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InputGate } from "../../shared/guard";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
-import { needsCommonName } from "../api/issuer";
 import { buildRuleMetadata, type AlertRuleArgs } from "../alerts";
 import { withoutDependencies } from "../../shared/output-dependencies";
 import { buildAlertsManifest, getAlertsName } from "./alerts";
-import {
-    IGNORE_LISTENERS_ANNOTATION,
-    parseIgnoredListeners,
-    buildIssuerAnnotations,
-    buildDefaultAnnotations,
-} from "./annotations";
 import type { CertificateArgs, GatewayTlsArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";
 import { findKeyToKeep } from "./checks/certificate-changes";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
-import {
-    getListenerSecretName,
-    findSoleSecretName,
-    getRedirectPort,
-    getSharedSecretName,
-    type ServedHost,
-} from "./listeners";
+import { getDefaultSecretName, findSoleSecretName, getRedirectPort, isManaged } from "./listeners";
 import {
     buildCertificateSpec,
     buildGatewaySpec,
@@ -37,7 +24,6 @@ import {
     type RouteParent,
     type Spec,
 } from "./manifests";
-import { hasIssuerAnnotation } from "./plan";
 import type { RedirectGroup } from "./routes";
 
 type StringMap = Readonly<Record<string, string>>;
@@ -56,8 +42,6 @@ export interface ObjectInputs {
 export interface InputContext {
     readonly args: GatewayTlsSettings;
     readonly gatewayName: pulumi.Input<string>;
-    /** Whether each listener has a separate certificate. */
-    readonly isPerListener: Promise<boolean>;
     /** Wraps a value in an output, like `pulumi.output`, but resolves only after the arguments are validated. */
     readonly gate: InputGate;
     readonly deployed: Pick<DeployedContext, "readChildren">;
@@ -96,40 +80,19 @@ function buildMetadata(
     };
 }
 
-function resolveSecretName(
-    { args, gatewayName, isPerListener, gate }: InputContext,
-    listener: ListenerArgs,
-): pulumi.Output<string> {
-    const explicitName = pick(pick(listener.tls?.certificateRefs, 0), "name");
-    const generatedName = gate({ gatewayName, isPerListener }).apply(({ gatewayName, isPerListener }) =>
-        isPerListener ? getListenerSecretName(gatewayName, listener.name) : getSharedSecretName(gatewayName),
-    );
-    return withDefault(gate, explicitName, findSoleSecretName(args) ?? generatedName);
+/** Returns the secret's name in a listener's `certificateRefs`. */
+export function readReferencedName({ tls }: ListenerArgs): pulumi.Input<string> | undefined {
+    return pick(pick(tls?.certificateRefs, 0), "name");
 }
 
-function resolveHosts(context: InputContext): pulumi.Output<ServedHost[]> {
-    const { args, gate } = context;
-    // cert-manager reads the ignore-listeners annotation only when it creates the Certificates itself. If this
-    // component declares the Certificates (per listener, or from `certificates`), no listener is ignored.
-    const readIgnoreAnnotation = (isPerListener: boolean) =>
-        isPerListener || args.certificates !== undefined
-            ? ""
-            : pick<Record<string, pulumi.Input<string>>, string>(
-                  args.annotations,
-                  IGNORE_LISTENERS_ANNOTATION,
-              );
-    const ignoredNames = gate(context.isPerListener)
-        .apply((isPerListener) => gate(readIgnoreAnnotation(isPerListener)))
-        .apply((names) => parseIgnoredListeners({ [IGNORE_LISTENERS_ANNOTATION]: names ?? "" }));
-    return gate(
-        args.listeners.map((listener) => ({
-            hostname: listener.hostname,
-            secretName: resolveSecretName(context, listener),
-            hasOwnCertificate:
-                listener.tls?.ownCertificate === true ||
-                ignoredNames.apply((names) => names.includes(listener.name)),
-        })),
+function resolveSecretName(
+    { args, gatewayName, gate }: InputContext,
+    listener: ListenerArgs,
+): pulumi.Output<string> {
+    const generatedName = gate(gatewayName).apply((gateway) =>
+        getDefaultSecretName(args, gateway, listener.name),
     );
+    return withDefault(gate, readReferencedName(listener), findSoleSecretName(args) ?? generatedName);
 }
 
 function getRouteParent({ args, gatewayName }: InputContext) {
@@ -156,38 +119,19 @@ export function buildGateway(context: InputContext): ObjectInputs {
         infrastructure: args.infrastructure,
         addresses: args.addresses,
     }).apply(buildGatewaySpec);
-    const annotations = withoutDependencies(buildAnnotations(context).apply(omitIfEmpty));
+    const annotations = withoutDependencies(gate(args.annotations).apply(omitIfEmpty));
     return { metadata: { ...buildMetadata(context, gatewayName), annotations }, spec };
 }
 
-function buildAnnotations(context: InputContext): pulumi.Output<StringMap> {
-    const { args, isPerListener, gate } = context;
-    return gate({ isPerListener, userAnnotations: args.annotations }).apply((resolved) => {
-        const { isPerListener, userAnnotations } = resolved;
-        if (!hasIssuerAnnotation(args, isPerListener)) return gate(userAnnotations);
-        const selected = gate(selectIssuer(args.issuer));
-        return gate({
-            issuer: selected,
-            hosts: selected.apply((issuer) => (needsCommonName(issuer) ? resolveHosts(context) : gate([]))),
-        }).apply(({ issuer, hosts }) => ({
-            ...buildIssuerAnnotations(issuer, hosts),
-            ...(!isPerListener && buildDefaultAnnotations(issuer, userAnnotations)),
-            ...userAnnotations,
-        }));
-    });
-}
-
 /** Selects the issuer's fields that affect a Certificate, and omits those that only validation reads. */
-function selectIssuer(
-    { name, kind, group, type, limits, certificateDefaults }: IssuerArgs,
-    leafLifetime?: pulumi.Input<string>,
-) {
+function selectIssuer({ name, kind, group, type, limits, certificateDefaults }: IssuerArgs) {
     const demands = {
         keyType: pick(limits, "keyType"),
         keyBits: pick(limits, "keyBits"),
         requireCommonName: pick(limits, "requireCommonName"),
+        leafLifetime: pick(limits, "leafLifetime"),
     };
-    return { name, kind, group, type, limits: { ...demands, leafLifetime }, certificateDefaults };
+    return { name, kind, group, type, limits: demands, certificateDefaults };
 }
 
 function buildCertificate(
@@ -197,8 +141,7 @@ function buildCertificate(
     hostnames: pulumi.Input<pulumi.Input<string>[]>,
 ): ObjectInputs {
     const { gate } = context;
-    const selected = selectIssuer(issuer, pick(issuer.limits, "leafLifetime"));
-    const inputs = gate({ secretName, certificateArgs, issuer: selected, hostnames });
+    const inputs = gate({ secretName, certificateArgs, issuer: selectIssuer(issuer), hostnames });
     const spec = inputs.apply(async ({ secretName, certificateArgs, issuer, hostnames }) => {
         const hosts = hostnames.map((hostname) => ({ hostname, secretName, hasOwnCertificate: false }));
         const certificate = resolveCertificate(secretName, certificateArgs, issuer, hosts);
@@ -208,14 +151,14 @@ function buildCertificate(
     return { metadata: buildMetadata(context, secretName), spec };
 }
 
-export function buildListenerCertificate(
+/** Builds the Certificate of the listeners that have the same default secret as `first`. */
+export function buildDefaultCertificate(
     context: InputContext,
-    { name, hostname }: ListenerArgs,
+    first: ListenerArgs,
+    listeners: readonly ListenerArgs[],
 ): ObjectInputs {
-    const secretName = context
-        .gate(context.gatewayName)
-        .apply((gateway) => getListenerSecretName(gateway, name));
-    return buildCertificate(context, secretName, {}, [hostname]);
+    const hostnames = listeners.map(({ hostname }) => hostname);
+    return buildCertificate(context, resolveSecretName(context, first), {}, hostnames);
 }
 
 export function buildDeclaredCertificate(
@@ -224,7 +167,7 @@ export function buildDeclaredCertificate(
     certificateArgs: CertificateArgs,
 ): ObjectInputs {
     const { args, gate } = context;
-    const managedListeners = args.listeners.filter(({ tls }) => tls?.ownCertificate !== true);
+    const managedListeners = args.listeners.filter(isManaged);
     const findHostnames = () =>
         gate(managedListeners.map((listener) => resolveSecretName(context, listener))).apply((secrets) =>
             gate(
@@ -286,14 +229,16 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
     }));
     const spec = gate({
         parent: getRouteParent(context),
-        hosts: resolveHosts(context),
+        hosts: args.listeners.map((listener) => ({
+            hostname: listener.hostname,
+            secretName: resolveSecretName(context, listener),
+            hasOwnCertificate: !isManaged(listener),
+        })),
         dnsNamesBySecret,
-        isPerListener: context.isPerListener,
     }).apply((resolved) => {
         const findDnsNames = (secret: string) =>
             resolved.dnsNamesBySecret.find((certificate) => certificate.secret === secret)?.dnsNames;
-        const declaresCertificates = resolved.isPerListener || args.certificates !== undefined;
-        const monitored = listMonitoredCertificates(resolved.hosts, declaresCertificates, findDnsNames);
+        const monitored = listMonitoredCertificates(resolved.hosts, findDnsNames);
         return buildAlertsManifest({ ...resolved.parent, labels: {} }, monitored, alerts).spec;
     });
     return {

@@ -51,9 +51,18 @@ export function getSharedSecretName(gatewayName: string): string {
     return `${gatewayName}-tls`;
 }
 
-/** Returns the names of the listeners whose certificate cert-manager issues. */
-export function listManagedListeners(
-    listeners: readonly Pick<ListenerArgs, "name" | "tls">[],
-): readonly string[] {
-    return listeners.flatMap(({ name, tls }) => (tls?.ownCertificate === true ? [] : [name]));
+/** Returns the name of the secret of a listener without `certificateRefs`. */
+export function getDefaultSecretName(
+    args: Pick<GatewayTlsArgs, "certificates" | "secretPerListener">,
+    gatewayName: string,
+    listener: string,
+): string {
+    return (args.secretPerListener ?? args.certificates === undefined)
+        ? getListenerSecretName(gatewayName, listener)
+        : (findSoleSecretName(args) ?? getSharedSecretName(gatewayName));
+}
+
+/** Checks whether cert-manager issues the listener's certificate. */
+export function isManaged({ tls }: Pick<ListenerArgs, "tls">): boolean {
+    return tls?.ownCertificate !== true;
 }

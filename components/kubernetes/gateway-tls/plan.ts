@@ -1,13 +1,12 @@
 /** Computes the Kubernetes manifests and the warnings that follow from the checked arguments of GatewayTls. */
 import type { KubernetesObject } from "../api/object";
 import { buildAlertsManifest } from "./alerts";
-import { buildIssuerAnnotations, findMisspeltPrefixWarnings, buildDefaultAnnotations } from "./annotations";
-import type { GatewayTlsArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates, type Certificate } from "./certificates";
 import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findNameWarnings } from "./checks/name-warnings";
-import { listManagedListeners, getRedirectPort } from "./listeners";
+import { findRedirectWarnings } from "./checks/redirects";
+import { getRedirectPort } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
@@ -28,23 +27,15 @@ export interface GatewayPlan {
     /** The HTTPRoutes that redirect HTTP to HTTPS. */
     readonly redirects: readonly KubernetesObject[];
     readonly alerts: KubernetesObject | undefined;
-    readonly secretNames: readonly string[];
-    /** Secrets whose Certificate cert-manager creates because of the Gateway's annotation. */
-    readonly undeclaredSecrets: readonly string[];
     /** Used to detect a listener that two components declare. `host` describes its host name, port and Gateway. */
     readonly listenerBindings: readonly { readonly host: string; readonly namespace: string }[];
     readonly warnings: readonly string[];
-    readonly hostNames: readonly string[];
 }
 
-export function planGateway(
-    name: string,
-    args: KnownSettings,
-    keptPorts: readonly number[] = [],
-): GatewayPlan {
+export function planGateway(name: string, args: KnownSettings): GatewayPlan {
     const { namespace, issuer, annotations, routes } = args;
     const { gatewayName, listeners, declared: argsBySecret } = assignSecrets(name, args);
-    const certificates = Object.entries(argsBySecret ?? {}).map(([secretName, certificateArgs]) =>
+    const certificates = Object.entries(argsBySecret).map(([secretName, certificateArgs]) =>
         resolveCertificate(secretName, certificateArgs, issuer, listeners),
     );
     const common: CommonSettings = {
@@ -53,11 +44,7 @@ export function planGateway(
         labels: args.labels ?? {},
         kind: args.parentGateway === undefined ? "Gateway" : "ListenerSet",
     };
-    const monitored = listMonitoredCertificates(
-        listeners,
-        argsBySecret !== undefined,
-        (secret) => argsBySecret?.[secret]?.dnsNames,
-    );
+    const monitored = listMonitoredCertificates(listeners, (secret) => argsBySecret[secret]?.dnsNames);
     const parent = args.parentGateway;
     const gatewaySettings = {
         className: args.gatewayClassName,
@@ -69,12 +56,7 @@ export function planGateway(
         addresses: args.addresses,
     };
     return {
-        gateway: buildGatewayManifest(common, gatewaySettings, {
-            ...(hasIssuerAnnotation(args, args.secretPerListener === true) &&
-                buildIssuerAnnotations(issuer, listeners)),
-            ...(argsBySecret === undefined && buildDefaultAnnotations(issuer, annotations)),
-            ...annotations,
-        }),
+        gateway: buildGatewayManifest(common, gatewaySettings, annotations),
         certificates: Object.fromEntries(
             certificates.map((certificate) => [
                 certificate.secretName,
@@ -88,36 +70,16 @@ export function planGateway(
                 buildRouteManifest(common, route, routeArgs, listeners),
             ]),
         ),
-        redirects: groupRedirects(args, keptPorts).map((group) =>
-            buildRedirectManifest(common, group, listeners),
-        ),
+        redirects: groupRedirects(args).map((group) => buildRedirectManifest(common, group, listeners)),
         alerts: args.alerts && buildAlertsManifest(common, monitored, args.alerts),
-        secretNames: [...new Set(listeners.map(({ secretName }) => secretName))],
-        hostNames: [...new Set(listeners.map(({ hostname }) => hostname))],
-        undeclaredSecrets: argsBySecret === undefined ? monitored.map(({ secretName }) => secretName) : [],
         listenerBindings: listeners.map(({ hostname, port }) => ({
             host: `"${hostname}" on port ${port} of the Gateway "${args.parentGateway?.name ?? gatewayName}"`,
             namespace: args.parentGateway?.namespace ?? namespace,
         })),
         warnings: [
             ...findNameWarnings(gatewayName, listeners),
-            ...findMisspeltPrefixWarnings(annotations),
             ...findCertificateWarnings(args, { gatewayName, listeners, declared: argsBySecret }),
+            ...findRedirectWarnings(args),
         ],
     };
-}
-
-/**
- * Decides whether the Gateway gets the issuer annotation, from which cert-manager creates Certificates. With
- * `secretPerListener`, this component creates the Certificates, but keeps the annotation so that cert-manager deletes
- * the shared Certificate of earlier deployments. In that mode, the annotation is left out if the user supplies any
- * listener's certificate, because cert-manager would overwrite that certificate.
- */
-export function hasIssuerAnnotation(
-    { certificates, listeners }: Pick<GatewayTlsArgs, "certificates" | "listeners">,
-    isPerListener: boolean,
-): boolean {
-    return isPerListener
-        ? listManagedListeners(listeners).length === listeners.length
-        : certificates === undefined;
 }

@@ -4,7 +4,7 @@ import { describeIssuer, getMaxLifetime, isVaultIssuer, type Issuer } from "../a
 import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
 import type { CheckFailure } from "../../../provider/engine/resource";
 
-/** The user's settings, from a certificate's arguments or from the Gateway's annotations. */
+/** The user's settings, from a certificate's arguments. */
 export interface TimingArgs {
     readonly validity?: string | undefined;
     readonly renewBefore?: string | undefined;
@@ -42,19 +42,9 @@ export function resolveTiming(args: TimingArgs, issuer: Issuer): CertificateTimi
     return { duration, renewBefore: undefined, renewBeforePercentage };
 }
 
-/**
- * Validates the settings. Each failure's `property` is a key of `TimingArgs`.
- * @param isAnnotated whether they are annotations, where the default validity does not follow the issuer
- */
-export function validateCertificateTiming(
-    args: TimingArgs,
-    issuer: Issuer,
-    isAnnotated = false,
-): readonly CheckFailure[] {
-    const timing = {
-        ...resolveTiming(args, issuer),
-        ...(isAnnotated && args.validity === undefined && { duration: DEFAULT_DURATION }),
-    };
+/** Validates the settings. Each failure's `property` is a key of `TimingArgs`. */
+export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): readonly CheckFailure[] {
+    const timing = resolveTiming(args, issuer);
     const validityProblem =
         checkDurationSyntax(args.validity) ?? checkValidity(args, timing.duration, issuer);
     // `renewBefore` can only be compared with a well-formed validity.

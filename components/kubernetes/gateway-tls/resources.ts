@@ -30,8 +30,8 @@ export interface DeclaredObject extends pulumi.CustomResource {
 }
 
 interface DeclareOptions extends Pick<pulumi.CustomResourceOptions, "aliases" | "customTimeouts"> {
-    readonly after?: pulumi.Resource[] | Promise<pulumi.Resource[]>;
-    /** The arguments that the object's annotations are built from. */
+    readonly after?: pulumi.Resource[];
+    /** The argument that the object's annotations are built from. */
     readonly annotationSources?: unknown;
 }
 
@@ -46,7 +46,7 @@ export function declareObject(
     const sources = [args.labels, annotationSources];
     const dependsOn = isPlain(sources)
         ? after
-        : Promise.all([after, findDependencies(sources)]).then((lists) => lists.flat());
+        : findDependencies(sources).then((found) => [...after, ...found]);
     const resource = new (kubernetes("apiextensions/customResource").CustomResource)(
         `${name}-${suffix}`,
         { apiVersion: API_VERSIONS[kind], kind, ...inputs, status: undefined },

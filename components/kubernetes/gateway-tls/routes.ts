@@ -24,26 +24,15 @@ type RedirectArgs = Pick<GatewayTlsArgs, "redirectHttp"> & {
     readonly listeners: readonly Pick<Listener, "port" | "protocol">[];
 };
 
-/**
- * Divides the HTTPS listeners among redirect routes. Host names are ignored, because they may still be unknown.
- * @param keptPorts the listeners on each of these get routes of their own, which redirect to that port
- */
-export function groupRedirects(
-    args: RedirectArgs,
-    keptPorts: readonly number[] = [],
-): readonly RedirectGroup[] {
+/** Divides the HTTPS listeners among redirect routes. Host names are ignored, because they may still be unknown. */
+export function groupRedirects(args: RedirectArgs): readonly RedirectGroup[] {
     if (getRedirectPort(args) === undefined) return [];
-    return [undefined, ...keptPorts].flatMap((keptPort) => {
-        const https = [...args.listeners.entries()].filter(
-            ([, { port, protocol }]) =>
-                protocol !== "TLS" && keptPorts.find((kept) => kept === port) === keptPort,
-        );
-        // Deployed routes are named after a listener's port, so the name does not follow `httpsPort`.
-        const lowestPort = Math.min(...https.map(([, { port }]) => port));
-        return Array.from({ length: Math.ceil(https.length / MAX_PER_ROUTE) }, (_, part) => ({
-            suffix: `${lowestPort}${part > 0 ? `-${part + 1}` : ""}`,
-            httpsPort: keptPort ?? getHttpsPort(args) ?? DEFAULT_HTTPS_PORT,
-            listeners: https.slice(part * MAX_PER_ROUTE, (part + 1) * MAX_PER_ROUTE).map(([index]) => index),
-        }));
-    });
+    const https = [...args.listeners.entries()].filter(([, { protocol }]) => protocol !== "TLS");
+    // Deployed routes are named after a listener's port, so the name does not follow `httpsPort`.
+    const lowestPort = Math.min(...https.map(([, { port }]) => port));
+    return Array.from({ length: Math.ceil(https.length / MAX_PER_ROUTE) }, (_, part) => ({
+        suffix: `${lowestPort}${part > 0 ? `-${part + 1}` : ""}`,
+        httpsPort: getHttpsPort(args) ?? DEFAULT_HTTPS_PORT,
+        listeners: https.slice(part * MAX_PER_ROUTE, (part + 1) * MAX_PER_ROUTE).map(([index]) => index),
+    }));
 }

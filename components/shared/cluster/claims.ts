@@ -16,14 +16,6 @@ export interface Claim {
 const nameSchema = z.object({ name: z.string(), namespace: z.string().optional() });
 const objectSchema = z.object({ metadata: nameSchema });
 const certificateSchema = z.object({ spec: z.object({ secretName: z.string() }) });
-const listenerSchema = z.object({
-    name: z.string(),
-    tls: z.object({ certificateRefs: z.array(nameSchema) }),
-});
-const gatewaySchema = z.object({
-    metadata: z.object({ annotations: z.record(z.string(), z.unknown()) }),
-    spec: z.object({ listeners: z.array(z.unknown()) }),
-});
 const selectorSchema = z.object({
     matchLabels: z.record(z.string(), z.string()).default({}),
     matchExpressions: z
@@ -45,35 +37,15 @@ export function listClaims(type: string, properties: unknown): readonly Claim[] 
     const metadata = objectSchema.safeParse(properties).data?.metadata;
     if (metadata === undefined) return [];
     const { name, namespace } = metadata;
+    const secret =
+        kind === "Certificate" ? certificateSchema.safeParse(properties).data?.spec.secretName : undefined;
     return [
         { writer: "provider", kind, group, name, namespace },
-        ...listIssuedSecrets(kind, properties, namespace).map((secret): Claim => ({
-            writer: "cert-manager",
-            kind: "Secret",
-            group: "",
-            name: secret,
-            namespace,
-        })),
+        ...(secret === undefined
+            ? []
+            : [{ writer: "cert-manager", kind: "Secret", group: "", name: secret, namespace } as const]),
         ...(kind === "Bundle" ? listBundleTargets(name, properties) : []),
     ];
-}
-
-function listIssuedSecrets(kind: string, properties: unknown, namespace: string | undefined): string[] {
-    if (kind === "Certificate") {
-        const secret = certificateSchema.safeParse(properties).data?.spec.secretName;
-        return secret === undefined ? [] : [secret];
-    }
-    const gateway = gatewaySchema.safeParse(properties).data;
-    if (gateway === undefined) return [];
-    const read = (key: string): unknown => gateway.metadata.annotations[`cert-manager.io/${key}`];
-    const ignored = read("ignore-tls-listeners") ?? "";
-    if ((read("issuer") ?? read("cluster-issuer")) === undefined || typeof ignored !== "string") return [];
-    const secrets = gateway.spec.listeners
-        .flatMap((listener) => listenerSchema.safeParse(listener).data ?? [])
-        .filter(({ name }) => !ignored.split(",").some((other) => other.trim() === name))
-        .flatMap(({ tls }) => tls.certificateRefs)
-        .filter((secret) => (secret.namespace ?? namespace) === namespace);
-    return [...new Set(secrets.map(({ name }) => name))];
 }
 
 function listBundleTargets(name: string, properties: unknown): Claim[] {

@@ -28,7 +28,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
     Gateway: "Set another `gatewayName`, or add listeners to it with `parentGateway`",
     Bundle: "Set another `configMapName`",
 };
-const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
+export const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
 
 export function formatObject({
     kind,

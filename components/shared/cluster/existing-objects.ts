@@ -102,10 +102,19 @@ export async function openCluster(provider: pulumi.Resource | undefined): Promis
             : listObjects(settings, query.split("\n")),
     );
     return {
-        upserts:
-            (settings.upsertExistingObjects || process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS) === "true",
+        upserts: readUpsertSetting(settings.upsertExistingObjects),
         list: (...query) => list(query.join("\n")),
     };
+}
+
+function readUpsertSetting(setting: string): boolean {
+    return (setting || process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS) === "true";
+}
+
+/** Checks whether the component's Kubernetes provider takes existing objects over. */
+export async function isUpserting(component: pulumi.ComponentResource): Promise<boolean> {
+    const cluster = await openCluster(component.getProvider("kubernetes:index:Provider"));
+    return cluster?.upserts ?? readUpsertSetting("");
 }
 
 /** Prints the warnings about a claim, and returns the reasons to refuse it. */

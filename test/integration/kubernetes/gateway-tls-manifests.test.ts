@@ -60,10 +60,10 @@ describe("the objects of GatewayTls", function () {
     });
 
     for (const [what, changes, count] of [
-        ["of the least arguments", {}, 1],
+        ["of the least arguments", {}, 2],
         ["of all arguments", EVERYTHING, 6],
-        ["of very many listeners", { issuer: PLAIN, listeners: many(63), redirectHttp: true }, 5],
-        ["of wildcards", { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.example.org" }] }, 1],
+        ["of very many listeners", { issuer: PLAIN, listeners: many(63), redirectHttp: true }, 68],
+        ["of wildcards", { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.example.org" }] }, 2],
     ] as const) {
         it(`${what} are taken`, () => {
             const objects = objectsOf(plan(changes));

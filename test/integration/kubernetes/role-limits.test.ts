@@ -36,7 +36,6 @@ const BASE_LIMITS = {
     keyType: "rsa",
     requireCommonName: true,
     allowBareDomains: false,
-    allowSubjectSerialNumber: false,
 } as const;
 
 const ROLES: readonly (readonly [role: object, limits: IssuerLimits])[] = [
@@ -63,10 +62,6 @@ const ROLES: readonly (readonly [role: object, limits: IssuerLimits])[] = [
         { requireCommonName: false, allowBareDomains: true },
     ],
     [{ allow_wildcard_certificates: false }, { allowWildcards: false }],
-    [
-        { allow_ip_sans: false, allowed_serial_numbers: "*" },
-        { allowIpSans: false, allowSubjectSerialNumber: true },
-    ],
     [{ allowed_domains: `s*.${DOMAIN}`, allow_glob_domains: true }, { domains: [`s*.${DOMAIN}`] }],
     [
         { allowed_domains: [DOMAIN, SHOP], allow_subdomains: false, allow_bare_domains: true },
@@ -74,17 +69,11 @@ const ROLES: readonly (readonly [role: object, limits: IssuerLimits])[] = [
     ],
 ];
 
-/** A declared certificate and one from annotations, without settings. Every role must sign them. */
+/** A certificate in `certificates` and a default one, without settings. Every role must sign them. */
 const DEFAULTS = [certificate({}), {}];
-const annotate = (text: string) => {
-    const [key = "", value] = text.split("=");
-    return { annotations: { [`cert-manager.io/${key}`]: value } };
-};
-const KEYS: readonly object[] = [
-    ...["RSA-2048", "RSA-3072", "EC-P256", "EC-P384"].map((keyAlgorithm) => certificate({ keyAlgorithm })),
-    ...["RSA", "ECDSA", "Ed25519"].map((algorithm) => annotate(`private-key-algorithm=${algorithm}`)),
-    annotate("private-key-size=3072"),
-];
+const KEYS = ["RSA-2048", "RSA-3072", "EC-P256", "EC-P384"].map((keyAlgorithm) =>
+    certificate({ keyAlgorithm }),
+);
 const NAMES: readonly object[] = [
     ...[`other.${DOMAIN}`, DOMAIN, "shop.example.com", "The Shop"].map((commonName) =>
         certificate({ commonName }),
@@ -95,20 +84,13 @@ const NAMES: readonly object[] = [
     { ...one({ hostname: LONG }), ...certificate({ commonName: SHOP }) },
     { ...one({ hostname: `*.${DOMAIN}` }), ...certificate({ dnsNames: [SHOP] }) },
     certificate({ validity: "100d" }),
-    ...["ip-sans=192.0.2.1", "subject-serialnumber=1", "duration=2400h", "common-name=example.com"].map(
-        annotate,
-    ),
-    ...[DOMAIN, SHOP].map((domain) => annotate(`email-sans=ops@${domain}`)),
 ];
 
 const requestSchema = z.object({
     commonName: z.string().default(""),
     dnsNames: z.array(z.string()),
-    duration: z.string().default("2160h"),
-    privateKey: z.object({ algorithm: z.string().default("RSA"), size: z.coerce.number().optional() }),
-    ip: z.string().optional(),
-    email: z.string().optional(),
-    serialNumber: z.string().optional(),
+    duration: z.string(),
+    privateKey: z.object({ algorithm: z.string(), size: z.number().optional() }),
 });
 type Request = z.output<typeof requestSchema>;
 
@@ -117,19 +99,7 @@ function planRequest(issuer: object, changes: object): Request {
     const args: KnownArgs = { ...LEAST, issuer: PLAIN, ...changes };
     const settings = parseAs("GatewayTls", "edge", args, gatewaySchema);
     Object.assign(settings, { issuer });
-    const { certificates, gateway, hostNames } = planGateway("edge", settings);
-    const read = (key: string) => gateway.metadata.annotations?.[`cert-manager.io/${key}`];
-    return requestSchema.parse(
-        certificates["shop-tls"]?.spec ?? {
-            commonName: read("common-name"),
-            dnsNames: hostNames,
-            duration: read("duration"),
-            privateKey: { algorithm: read("private-key-algorithm"), size: read("private-key-size") },
-            ip: read("ip-sans"),
-            email: read("email-sans"),
-            serialNumber: read("subject-serialnumber"),
-        },
-    );
+    return requestSchema.parse(Object.values(planGateway("edge", settings).certificates)[0]?.spec);
 }
 
 describe("the limits of a Vault role", function () {
@@ -155,8 +125,8 @@ describe("the limits of a Vault role", function () {
         rmSync(directory, { recursive: true, force: true });
     });
 
-    function createCsr({ privateKey, commonName, dnsNames, ip, email, serialNumber }: Request): string {
-        const { algorithm, size = algorithm === "RSA" ? 2048 : 256 } = privateKey;
+    function createCsr({ privateKey, commonName, dnsNames }: Request): string {
+        const { algorithm, size } = privateKey;
         const run = (args: string[]) => execFileSync("openssl", args, { encoding: "utf8", stdio: "pipe" });
         const key = join(directory, `${algorithm}-${size}.key`);
         const options =
@@ -164,9 +134,9 @@ describe("the limits of a Vault role", function () {
                 algorithm
             ] ?? algorithm;
         if (!existsSync(key)) run(["genpkey", "-out", key, "-algorithm", ...options.split(" ")]);
-        const names = [...dnsNames.map((name) => `DNS:${name}`), ip && `IP:${ip}`, email && `email:${email}`];
+        const names = dnsNames.map((name) => `DNS:${name}`);
         // OpenSSL skips an attribute without a value.
-        const subject = `/CN=${commonName}/serialNumber=${serialNumber ?? ""}`;
+        const subject = `/CN=${commonName}`;
         const args = [
             "req",
             "-new",
@@ -175,7 +145,7 @@ describe("the limits of a Vault role", function () {
             "-subj",
             subject,
             "-addext",
-            `subjectAltName=${names.filter(Boolean).join()}`,
+            `subjectAltName=${names.join()}`,
         ];
         const csr = csrs.get(args.join()) ?? run(args);
         csrs.set(args.join(), csr);

@@ -183,8 +183,9 @@ describe("issuers by ACME", function () {
         }
     });
 
-    it("issue none for both in one, of which preview warns", async () => {
-        await gateway("both", ["*.", "shop."], { secretPerListener: false });
+    it("issue none for both in one `dnsNames`, of which preview warns", async () => {
+        const dnsNames = [`*.${DOMAIN}`, `shop.${DOMAIN}`];
+        await gateway("both", ["*.", "shop."], { certificates: { "both-tls": { dnsNames } } });
         let said = "";
         await pollUntil("the order is refused", 30_000, async () => {
             const status = await conditions("Certificate", "both-tls");
@@ -281,8 +282,7 @@ describe("issuers by ACME", function () {
                     return new CertIssuers(name, { ...args, letsEncrypt }, opts);
                 },
                 GatewayTls: function (name: string, args: GatewayTlsArgs) {
-                    // With the default, mocks list the Gateway first, and cert-manager would create the Certificate.
-                    web = new GatewayTls(name, { ...args, secretPerListener: true }, opts);
+                    web = new GatewayTls(name, args, opts);
                     return web;
                 },
             });

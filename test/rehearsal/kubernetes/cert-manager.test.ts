@@ -14,7 +14,6 @@ import type { GatewayTlsArgs } from "../../../components/kubernetes/gateway-tls/
 import { GatewayTls } from "../../../components/kubernetes/gateway-tls/gateway-tls";
 import { parseKubeconfig } from "../../../tools/pulumi/plugins/kubernetes/kubeconfig";
 import type { RunningCertManager } from "../../../tools/services/kubernetes/cert-manager";
-import { pollUntil } from "../../../tools/services/shared/poll";
 import { findOpenBao } from "../../../tools/services/vault/programs";
 import { startSingleNode, type RunningVault } from "../../../tools/services/vault/single-node";
 import { callVaultApi, initialiseVault } from "../../../tools/services/vault/vault-calls";
@@ -143,14 +142,6 @@ describe("cert-manager", function () {
         return (certificate.subjectAltName ?? "").replaceAll("DNS:", "").split(", ");
     };
 
-    const certificate = (name: string): Promise<unknown> =>
-        kubernetes.client.read({
-            apiVersion: "cert-manager.io/v1",
-            kind: "Certificate",
-            name,
-            namespace: NAMESPACE,
-        });
-
     it("issues one certificate for listeners that share a secret", async () => {
         await gateway("edge", { ...sharing, listeners: [listener("shop"), listener("harbor")] });
         assert.deepEqual(await namesIn("edge-tls"), [host("shop"), host("harbor")]);
@@ -232,17 +223,6 @@ describe("cert-manager", function () {
         assert.deepEqual(await namesIn("each-wiki-tls"), [host("wiki")]);
     });
 
-    it("removes the shared certificate once each listener has its own", async () => {
-        const listeners = [listener("one"), listener("two")];
-        await gateway("split", { ...sharing, listeners });
-        assert.deepEqual(await namesIn("split-tls"), [host("one"), host("two")]);
-        await gateway("split", { gatewayClassName, secretPerListener: true, listeners });
-        assert.deepEqual(await namesIn("split-one-tls"), [host("one")]);
-        const isGone = async () => (await certificate("split-tls")) === undefined;
-        await pollUntil("the shared one is gone", 30_000, isGone);
-        assert.notEqual(await certificate("split-two-tls"), undefined);
-    });
-
     it("issues those that are declared", async () => {
         const certificates = { "declared-tls": { validity: "48h" } };
         await gateway("declared", { gatewayClassName, certificates, listeners: [listener("declared")] });
@@ -267,13 +247,12 @@ describe("cert-manager", function () {
         const before = await read();
         await gateway("mixed", {
             gatewayClassName,
-            annotations: { "cert-manager.io/ignore-tls-listeners": "own" },
             listeners: [
                 listener("mixed"),
                 { ...listener("own"), tls: { certificateRefs: [{ name: "bought" }], ownCertificate: true } },
             ],
         });
-        assert.deepEqual(await namesIn("mixed-tls"), [host("mixed")]);
+        assert.deepEqual(await namesIn("mixed-mixed-tls"), [host("mixed")]);
         assert.deepEqual(await read(), before);
     });
 
@@ -293,23 +272,5 @@ describe("cert-manager", function () {
             "shop",
         );
         assert.deepEqual(await namesIn("team-tls", "shop"), [host("team")]);
-    });
-
-    it("takes over the certificates that a program no longer declares", async () => {
-        const listeners = [listener("back")];
-        await gateway("back", { gatewayClassName, listeners, certificates: { "back-tls": {} } });
-        const name = { name: "back-tls", namespace: NAMESPACE };
-        const { leaf } = await issued(kubernetes.client, name);
-        await gateway("back", { ...sharing, listeners });
-        const certificate = { apiVersion: "cert-manager.io/v1", kind: "Certificate", ...name };
-        await kubernetes.client.remove(certificate);
-        // It looks at a Gateway whenever that changes, as by its controller, and every ten hours.
-        await gateway("back", { ...sharing, listeners, labels: { touched: "true" } });
-        await pollUntil(
-            "there is one again",
-            30_000,
-            async () => (await kubernetes.client.read(certificate)) !== undefined,
-        );
-        assert.equal((await issued(kubernetes.client, name)).leaf, leaf, "what serves is not issued anew");
     });
 });

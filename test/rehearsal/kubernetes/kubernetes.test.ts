@@ -234,13 +234,9 @@ describe("certificates at a Gateway", function () {
     const SHARED = ["platform-tls", "platform-tls"];
     const SEPARATE = ["platform-harbor-tls", "platform-shop-tls"];
 
-    it("keeps a certificate that its listeners already share", async () => {
+    it("has one certificate for listeners that share it", async () => {
         await stack.up(saying(false));
-        assert.deepEqual(changesOf(await stack.preview(silent)), {});
-        const kept = await stack.up(silent);
-        assert.deepEqual(changesOf(kept), {});
-        const warned = kept.diagnostics.map(({ message }) => message).join();
-        assert.match(warned, /share the certificate in "platform-tls"/);
+        assert.deepEqual(changesOf(await stack.preview(saying(false))), {});
         assert.deepEqual(await secrets(), SHARED);
     });
 
@@ -252,11 +248,10 @@ describe("certificates at a Gateway", function () {
         await assert.rejects(stack.up(moving), /timed out/);
         await assert.rejects(stack.up({ ...moving, refresh: true }), /was not ready|timed out/);
         assert.deepEqual(await secrets(), SHARED);
-        // The failed updates did not change the choice of a program that leaves it open.
-        assert.deepEqual(changesOf(await stack.up(silent)), { delete: 2 });
+        assert.deepEqual(changesOf(await stack.up(saying(false))), { delete: 2 });
     });
 
-    it("moves to a certificate for each when the program says so, and keeps that choice", async () => {
+    it("moves to a certificate for each when the program says so, as by default", async () => {
         await stack.up(saying(true));
         assert.deepEqual(await secrets(), SEPARATE);
         assert.deepEqual(changesOf(await stack.preview(silent)), {});
@@ -270,7 +265,7 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up(silent)), {});
     });
 
-    it("refuses what would move other listeners to empty secrets", async () => {
+    it("refuses an annotation that cert-manager would ignore", async () => {
         const annotations = { "cert-manager.io/duration": "720h" };
         const changed = program({ certificates: undefined, listeners, routes: {}, annotations }, ["edge"]);
         const error = await failureOf(stack.preview({ program: changed }));
@@ -284,9 +279,8 @@ describe("certificates at a Gateway", function () {
         }));
         const certificates = Object.fromEntries(SEPARATE.map((secret) => [secret, { validity: "720h" }]));
         const declaring = { program: program({ certificates, listeners: named, routes: {} }, ["edge"]) };
-        // The Gateway loses the annotation.
-        assert.deepEqual(changesOf(await stack.up(declaring)), { update: 3 });
-        assert.deepEqual(changesOf(await stack.up(saying(true))), { update: 3 });
+        assert.deepEqual(changesOf(await stack.up(declaring)), { update: 2 });
+        assert.deepEqual(changesOf(await stack.up(saying(true))), { update: 2 });
         assert.deepEqual(await secrets(), SEPARATE);
     });
 

@@ -64,8 +64,8 @@ describe("a served host", function () {
     const readCertificate = async (name: string) =>
         (await issued(cluster.client, { name: `${name}-web-tls`, namespace })).certificate;
 
-    async function serve(name: string, changes: Partial<GatewayTlsArgs> = {}): Promise<void> {
-        await declare(cluster.client, program(name, {}, changes));
+    async function serve(name: string): Promise<void> {
+        await declare(cluster.client, program(name));
         await curlUntilServed(getUrl(name), cluster);
     }
 
@@ -83,12 +83,9 @@ describe("a served host", function () {
         const other = { metadata: { name: "other" }, spec: { ca: { secretName: "other" } } };
         await cluster.client.apply({ ...CA_ISSUER_OBJECT, ...other }, TEST);
         const issuer = { ...CA_ISSUER, name: "other" };
-        const annotated = { secretPerListener: false };
         await serve("shop");
-        await serve("annotated", annotated);
         await declare(cluster.client, program("shop", {}, { issuer }));
-        await declare(cluster.client, program("annotated", {}, { ...annotated, issuer }));
-        await Promise.all([waitUntilDown("shop"), waitUntilDown("annotated")]);
+        await waitUntilDown("shop");
         assert.match((await readCertificate("shop")).issuer, /Other CA/);
     });
 

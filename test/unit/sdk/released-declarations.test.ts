@@ -57,6 +57,10 @@ const INTENDED: readonly IntendedDifference[] = [
         path: /:CronJob (vault-backup|drilled|elsewhere)-\w+-job inputs .* containers 0 env$/,
         reason: "The jobs name their backup in PORTCULLIS_SNAPSHOT_SAVED_BY.",
     },
+    {
+        path: /:Gateway \S+ inputs metadata annotations$/,
+        reason: "A Gateway has no issuer annotation, because its Certificates are declared.",
+    },
 ];
 
 beforeEach(() => {

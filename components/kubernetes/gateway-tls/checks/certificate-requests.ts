@@ -16,13 +16,7 @@ import {
     isKeyTypeAssumed,
     type KeySpec,
 } from "../../api/private-keys";
-import {
-    buildIssuerAnnotations,
-    formatAnnotationPath,
-    readAnnotation,
-    resolveAnnotatedKey,
-} from "../annotations";
-import { listHostNames, resolveCommonName, resolveDnsNames, resolveKey } from "../certificates";
+import { resolveCommonName, resolveDnsNames, resolveKey } from "../certificates";
 import type { SecretPlan } from "../secrets";
 import { MAX_COMMON_NAME_BYTES } from "./certificate-schema";
 import type { KnownSettings } from "./gateway-schema";
@@ -47,10 +41,10 @@ export interface Problem {
 
 type RequestCheck = (request: CertificateRequest) => Problem | undefined;
 
-/** Lists the declared certificates, or else those that cert-manager derives from the Gateway's annotations. */
-export function listRequests(args: KnownSettings, plan: SecretPlan): readonly CertificateRequest[] {
-    const { listeners, declared } = plan;
-    if (declared === undefined) return listAnnotatedRequests(args, plan);
+export function listRequests(
+    args: KnownSettings,
+    { listeners, declared }: SecretPlan,
+): readonly CertificateRequest[] {
     return knownEntries(declared).map(([secretName, certificate]) => {
         const issuer = certificate.issuer ?? args.issuer;
         const path = `certificates["${secretName}"]`;
@@ -72,31 +66,6 @@ export function listRequests(args: KnownSettings, plan: SecretPlan): readonly Ce
             },
         };
     });
-}
-
-function listAnnotatedRequests(
-    { issuer, annotations }: KnownSettings,
-    { listeners }: SecretPlan,
-): readonly CertificateRequest[] {
-    const managed = listeners.filter(({ hasOwnCertificate }) => !hasOwnCertificate);
-    const hasSize = readAnnotation(annotations, "private-key-size") !== undefined;
-    return [...new Set(managed.map(({ secretName }) => secretName))].map((secretName) => ({
-        secretName,
-        issuer,
-        readDnsNames: () => [
-            ...listHostNames(listeners, secretName),
-            ...(readAnnotation(annotations, "alt-names")?.split(",") ?? []),
-        ],
-        readCommonName: () =>
-            readAnnotation(annotations, "common-name") ??
-            readAnnotation(buildIssuerAnnotations(issuer, listeners), "common-name"),
-        readKey: () => resolveAnnotatedKey(annotations, issuer),
-        paths: {
-            issuer: "issuer",
-            key: formatAnnotationPath(hasSize ? "private-key-size" : "private-key-algorithm"),
-            commonName: formatAnnotationPath("common-name"),
-        },
-    }));
 }
 
 const checkKey: RequestCheck = ({ issuer, readKey, paths }) => {

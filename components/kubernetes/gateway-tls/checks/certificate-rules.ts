@@ -7,14 +7,17 @@ import { listRequests, REQUEST_CHECKS } from "./certificate-requests";
 import { checkOwnCertificates } from "./own-certificates";
 import type { PlanRule } from "../secrets";
 
+/** Without `certificates`, a default secret and a referenced one each get a Certificate, so their names must differ. */
 const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse) => {
-    if (args.secretPerListener !== true || args.certificates !== undefined) return;
-    for (const [index, { name, secretName }] of listeners.entries()) {
-        const tls = args.listeners[index]?.tls;
-        if (tls?.ownCertificate === true) continue;
-        if (tls?.certificateRefs !== undefined) {
-            const reason =
-                "With secretPerListener, the secret already has a name. Remove certificateRefs, or set ownCertificate if the secret contains your own certificate.";
+    if (args.certificates !== undefined) return;
+    const unnamed = listeners.filter((_, index) => args.listeners[index]?.tls?.certificateRefs === undefined);
+    for (const [index, listener] of listeners.entries()) {
+        const { name, secretName, hasOwnCertificate } = listener;
+        if (hasOwnCertificate) continue;
+        if (!unnamed.includes(listener)) {
+            const other = unnamed.find((each) => [each.name, each.secretName].includes(secretName));
+            if (other === undefined) continue;
+            const reason = `The listener "${other.name}" or its default secret has this name too. Use another name, or give that listener certificateRefs as well.`;
             refuse(`listeners[${index}].tls.certificateRefs`, reason);
         } else if (isSubdomain(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
             const reason = `The name of the listener's secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
@@ -25,12 +28,12 @@ const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse
 
 const checkIssuerLimits: PlanRule = ({ issuer }, { listeners, declared }, refuse) => {
     const checkHost = (property: string, secret: string, host: string | undefined): void => {
-        if (host === undefined || (declared && !isGiven(declared, secret))) return;
-        const reason = checkIssuerAllowsHost(declared?.[secret]?.issuer ?? issuer, host);
+        if (host === undefined || !isGiven(declared, secret)) return;
+        const reason = checkIssuerAllowsHost(declared[secret]?.issuer ?? issuer, host);
         if (reason !== undefined) refuse(property, reason);
     };
     for (const [index, listener] of listeners.entries())
-        if (!listener.hasOwnCertificate && !isGiven(declared?.[listener.secretName] ?? {}, "dnsNames"))
+        if (!listener.hasOwnCertificate && !isGiven(declared[listener.secretName] ?? {}, "dnsNames"))
             checkHost(`listeners[${index}].hostname`, listener.secretName, ifKnown(listener, "hostname"));
     for (const [secret, { dnsNames }] of knownEntries(declared))
         for (const [index, host] of knownEntries(dnsNames))

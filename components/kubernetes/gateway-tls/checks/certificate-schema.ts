@@ -54,7 +54,7 @@ export const issuerSchema = schemaFor<IssuerArgs>()
         }),
     );
 
-/** The limits of the two durations depend on the issuer, and apply to annotations too: see renewal.ts. */
+/** The limits of the two durations depend on the issuer: see renewal.ts. */
 export const certificateSchema = schemaFor<CertificateArgs>().fields({
     issuer: issuerSchema,
     dnsNames: hostNamesField,

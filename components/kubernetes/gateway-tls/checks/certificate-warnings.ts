@@ -1,7 +1,6 @@
 /** Warns about a Gateway's certificates that may work, but are unwise or rest on an assumption. */
 import { isVaultIssuer } from "../../api/issuer";
 import { certificateCovers } from "../../api/names";
-import { findAnnotationWarnings } from "../annotations";
 import { findCoveringWildcard } from "../certificates";
 import type { Listener } from "../listeners";
 import { findTimingWarnings } from "../renewal";
@@ -11,12 +10,10 @@ import type { KnownSettings } from "./gateway-schema";
 
 /** The arguments must have passed the schema, which refuses the fatal problems. */
 export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): readonly string[] {
-    const { declared } = plan;
     const requests = listRequests(args, plan);
     const problems = [
         ...requests.flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? [])),
-        ...(declared === undefined ? findAnnotationWarnings(args.annotations, args.issuer) : []),
-        ...Object.entries(declared ?? {}).flatMap(([secret, certificate]) =>
+        ...Object.entries(plan.declared).flatMap(([secret, certificate]) =>
             findTimingWarnings(certificate, certificate.issuer ?? args.issuer).map(
                 ({ property, reason }) => ({
                     property: `certificates["${secret}"].${property}`,
@@ -29,12 +26,12 @@ export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): 
         const listeners = plan.listeners.filter(
             ({ secretName, hasOwnCertificate }) => secretName === request.secretName && !hasOwnCertificate,
         );
-        const redundant = findRedundantNameWarnings(request, declared !== undefined);
-        const reportsSharing = args.secretPerListener === undefined && redundant.length === 0;
+        const redundant = findRedundantNameWarnings(request);
+        const reportsSharing = args.secretPerListener !== false && redundant.length === 0;
         return [
             ...redundant,
             ...findCoverageWarnings(request, listeners),
-            ...(reportsSharing ? findSharingWarnings(request, listeners, declared !== undefined) : []),
+            ...(reportsSharing ? findSharingWarnings(request, listeners) : []),
         ];
     });
     return [
@@ -62,29 +59,24 @@ function findCoverageWarnings(
 function findSharingWarnings(
     { secretName }: CertificateRequest,
     listeners: readonly Listener[],
-    isDeclared: boolean,
 ): readonly string[] {
     const ports = listeners.filter(({ protocol }) => protocol === "HTTPS").map(({ port }) => port);
     if (new Set(ports).size === ports.length) return [];
-    const remedy = isDeclared
-        ? "Declare a certificate for each listener, or set secretPerListener: false to keep sharing one."
-        : "Set secretPerListener: true for separate certificates, or false to keep sharing one.";
     return [
-        `Listeners share the certificate in "${secretName}", so browsers may send requests for one listener to another, which answers 404 or 421. ${remedy}`,
+        `Listeners share the certificate in "${secretName}", so browsers may send requests for one listener to another, which answers 404 or 421. Declare a certificate for each listener, or set secretPerListener: false to keep sharing one.`,
     ];
 }
 
 /** Warns if a certificate lists both a name and a wildcard that covers it. */
-function findRedundantNameWarnings(
-    { secretName, issuer, readDnsNames }: CertificateRequest,
-    isDeclared: boolean,
-): readonly string[] {
+function findRedundantNameWarnings({
+    secretName,
+    issuer,
+    readDnsNames,
+}: CertificateRequest): readonly string[] {
     if (isVaultIssuer(issuer)) return [];
     return readDnsNames().flatMap((name, _index, names) => {
         const wildcard = findCoveringWildcard(name, names);
         if (wildcard === undefined) return [];
-        return isDeclared
-            ? `certificates["${secretName}"] is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`
-            : `"${name}" and "${wildcard}" are in the same certificate, which Let's Encrypt rejects. Set secretPerListener: true, or use another secret for one of the listeners.`;
+        return `certificates["${secretName}"] is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`;
     });
 }

@@ -35,7 +35,6 @@ export function addClaims(claims: Claims, name: string, plan: GatewayPlan): read
     const { namespace = "" } = gateway.metadata;
     const objects = [
         { property: "gatewayName", object: `${gateway.kind} "${gateway.metadata.name}"`, namespace },
-        // Certificates that cert-manager creates from annotations are not claimed, because Gateways can share them.
         ...Object.keys(certificates).map((secretName) => ({
             property: "certificates",
             object: `Certificate "${secretName}"`,

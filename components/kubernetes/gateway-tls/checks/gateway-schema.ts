@@ -119,7 +119,7 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
                 const other = tls?.certificateRefs?.[0]?.namespace ?? namespace;
                 // A user-supplied secret may be in another namespace, if a ReferenceGrant allows it.
                 if (other === namespace || tls?.ownCertificate === true) continue;
-                const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager silently skips the listener. Remove the secret's namespace.`;
+                const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager only issues into a Certificate's own namespace. Remove the secret's namespace.`;
                 refuse(`listeners[${index}].tls.certificateRefs[0].namespace`, reason);
             }
         }),
@@ -134,9 +134,8 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
                 refuse(`${property}.namespace`, reason);
             }
         }),
-        rule(({ annotations, issuer, certificates, secretPerListener }, refuse) => {
-            const declaresCertificates = certificates !== undefined || secretPerListener === true;
-            refuseAll(refuse, validateAnnotations(annotations, issuer, declaresCertificates));
+        rule(({ annotations }, refuse) => {
+            refuseAll(refuse, validateAnnotations(annotations));
         }),
         refuseIf(
             (args) => args.secretPerListener === true && isGiven(args, "certificates"),

@@ -40,7 +40,7 @@ const tlsSchema = schemaFor<ListenerTlsArgs>()
         mode: checkedText((mode) => {
             if (mode === "Terminate") return undefined;
             return mode === "Passthrough"
-                ? "With Passthrough, the Gateway uses no certificate, and cert-manager silently issues none. Remove it, or use another Gateway for this listener."
+                ? "With Passthrough, the Gateway uses no certificate. Remove it, or use another Gateway for this listener."
                 : `Invalid mode ${JSON.stringify(mode)}. Use "Terminate", or remove it.`;
         }),
         certificateRefs: z.array(certificateRefSchema).check(
@@ -62,7 +62,7 @@ const listenerSchema = schemaFor<ListenerArgs>()
     .fields({
         hostname: checkedText((hostname) =>
             hostname === ""
-                ? 'Missing hostname: cert-manager silently skips listeners without one. Use the name that clients ask for, such as "shop.example.org".'
+                ? 'Missing hostname: the certificate needs one. Use the name that clients ask for, such as "shop.example.org".'
                 : findHostNameProblem(hostname),
         ),
         port: portField.default(443),

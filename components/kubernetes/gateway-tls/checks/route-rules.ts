@@ -40,7 +40,7 @@ const checkHostNames: PlanRule = ({ routes }, { listeners, declared }, refuse) =
         if (listener === undefined || ifKnown(listener, "hostname") === undefined) continue;
         const { name, hostname, secretName, hasOwnCertificate } = listener;
         const isCovered = (host: string): boolean =>
-            resolveDnsNames(secretName, declared?.[secretName] ?? {}, listeners).some(
+            resolveDnsNames(secretName, declared[secretName] ?? {}, listeners).some(
                 (dnsName) => certificateCovers(dnsName, host) || listenerAccepts(host, dnsName),
             );
         for (const [index, host] of knownEntries(ifKnown(route, "hostnames"))) {

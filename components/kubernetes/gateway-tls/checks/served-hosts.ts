@@ -1,10 +1,11 @@
 /** Compares the certificate with which a Gateway serves each host today with the planned one. */
 import type { StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import type { CheckFailure } from "../../../../provider/engine/resource";
+import { UPSERT } from "../../../shared/cluster/conflicts";
 import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
 import { certificateCovers, listenerAccepts } from "../../api/names";
 import { getAcmeIssuerName } from "../../cert-issuers/acme";
-import { parseIgnoredListeners, readAnnotatedIssuer } from "../annotations";
+import { readAnnotatedIssuer, TAKEOVER_PAGE } from "../annotations";
 import type { GatewayPlan } from "../plan";
 import {
     certificateSchema,
@@ -18,7 +19,13 @@ import {
 const STAGING = getAcmeIssuerName("staging");
 
 /** A listener with its certificate. The user's own has no issuer, and is taken to cover its listeners. */
-type Source = TlsListener & { readonly issuer: Issuer | undefined; readonly names: readonly string[] };
+interface Source extends TlsListener {
+    readonly issuer: Issuer | undefined;
+    readonly names: readonly string[];
+    /** Whether cert-manager has created its Certificate from the Gateway's annotations. */
+    readonly isAnnotated: boolean;
+}
+type Review = Readonly<{ failures: readonly CheckFailure[]; warnings: readonly string[] }>;
 /** A host that is served today, and that a planned listener accepts. */
 type Move = Readonly<{ host: string; from: Source; to: Source }>;
 
@@ -38,12 +45,12 @@ function listSources(objects: readonly unknown[]): readonly Source[] {
             const annotations = gateway.metadata.annotations ?? {};
             return listTlsListeners(gateway).map((listener, _, all) => {
                 const spec = specs.get(listener.secretId);
-                const isIgnored = parseIgnoredListeners(annotations).includes(listener.name);
-                const issuer = spec?.issuerRef ?? (isIgnored ? undefined : readAnnotatedIssuer(annotations));
+                const issuer = spec?.issuerRef ?? readAnnotatedIssuer(annotations, listener.name);
                 const sharing = all.filter(({ secretId }) => secretId === listener.secretId);
                 return {
                     ...listener,
                     issuer,
+                    isAnnotated: spec === undefined && issuer !== undefined,
                     names: spec?.dnsNames ?? sharing.map(({ hostname }) => hostname),
                 };
             });
@@ -96,12 +103,39 @@ function checkCertificate({ host, from, to }: Move): string | undefined {
         : `will get ${planned}. If that has another CA than today's, make sure that they trust it first.`;
 }
 
+/**
+ * Reviews the Certificates that the deployed Gateway owns. They outlast its annotations, and the stack does not have them.
+ * @param overwrites whether a declared object takes over an existing one
+ */
+export function reviewAnnotatedSecrets(
+    deployed: readonly StoredOutputs[],
+    { gateway: { metadata }, certificates }: GatewayPlan,
+    overwrites: boolean,
+): Review {
+    const secrets = listSources(deployed.map(({ outputs }) => outputs))
+        .filter(
+            ({ isAnnotated, secret, secretId }) =>
+                isAnnotated && secretId === `${metadata.namespace}/${secret}`,
+        )
+        .map(({ secret }) => secret);
+    const target = (names: readonly string[]) =>
+        `certificate ${[...new Set(names)].join(" ")} -n ${metadata.namespace}`;
+    const taken = secrets.filter((secret) => !overwrites && Object.hasOwn(certificates, secret));
+    const left = secrets.filter((secret) => !Object.hasOwn(certificates, secret));
+    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`kubectl patch ${target(taken)} --type=merge -p '{"metadata":{"ownerReferences":null}}'\`, and then one update with ${UPSERT}, which changes nothing else. See ${TAKEOVER_PAGE}.`;
+    const warning = `cert-manager goes on renewing the certificates from the Gateway's annotations, outside this stack. After the update, run \`kubectl delete ${target(left)}\`, unless something still needs them.`;
+    return {
+        failures: taken.length > 0 ? [{ property: "listeners", reason }] : [],
+        warnings: left.length > 0 ? [warning] : [],
+    };
+}
+
 /** @param waitForReady the argument, or false if the objects are only rendered */
 export function reviewServedHosts(
     deployed: readonly StoredOutputs[],
     plan: GatewayPlan,
     waitForReady: boolean | undefined,
-): { readonly failures: readonly CheckFailure[]; readonly warnings: readonly string[] } {
+): Review {
     const before = listSources(deployed.map(({ outputs }) => outputs));
     const after = listSources([plan.gateway, ...Object.values(plan.certificates)]);
     const checkSecret = ({ host, to: { secret, secretId, issuer, names } }: Move): string | undefined => {
@@ -115,8 +149,13 @@ export function reviewServedHosts(
             waitForReady,
             waitForCertificates: declared?.issuer.waitForCertificates,
         };
-        if (declared !== undefined && decideWait(deployed, plan, request).isAnnotated) return undefined;
-        return `move to the secret "${secret}", and have no TLS until cert-manager has issued its certificate. To have an update of a cluster wait, ${declared === undefined ? "declare that secret in `certificates`" : "set `waitForReady: true`"}.`;
+        if (decideWait(deployed, plan, request).isAnnotated) return undefined;
+        return `move to the secret "${secret}", and have no TLS until cert-manager has issued its certificate. To have an update of a cluster wait, set \`waitForReady: true\`.`;
+    };
+    // Such a move needs no change of the program, so a warning would be too little.
+    const checkAnnotated = (move: Move): string | undefined => {
+        const problem = move.from.isAnnotated && move.to.issuer !== undefined ? checkSecret(move) : undefined;
+        return problem && `${problem} Or keep today's secret: see ${TAKEOVER_PAGE}.`;
     };
     // A name that has left the arguments is not masked with them.
     const hadSecrets = deployed.some(({ secretNames }) => secretNames?.includes("spec"));
@@ -130,7 +169,9 @@ export function reviewServedHosts(
         });
     };
     return {
-        failures: report(checkReissue).map((reason) => ({ property: "listeners", reason })),
+        failures: [checkReissue, checkAnnotated]
+            .flatMap(report)
+            .map((reason) => ({ property: "listeners", reason })),
         warnings: [checkCertificate, checkSecret].flatMap(report),
     };
 }

@@ -10,7 +10,6 @@ import type { DeployedChild, ReadChildren } from "../../../shared/state/find-dep
 import { inform, warn } from "../../../shared/warn";
 import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
 import type { CertificateContext, DeclaredCertificate } from "../certificate-resources";
-import type { GatewayPlan } from "../plan";
 import type { DeclaredObject } from "../resources";
 import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Problem } from "./conditions";
 import { isFatal, type WaitPolicy } from "./schedule";
@@ -24,8 +23,8 @@ export interface ControlledObject extends Pick<ReadTarget, "suffix" | "kind" | "
 
 interface Declarations {
     readonly gateway: ControlledObject;
-    readonly routes: readonly ControlledObject[] | Promise<readonly ControlledObject[]>;
-    readonly certificates: readonly DeclaredCertificate[] | Promise<readonly DeclaredCertificate[]>;
+    readonly routes: readonly ControlledObject[];
+    readonly certificates: readonly DeclaredCertificate[];
     /** Unlike the context's, this includes the reads. */
     readonly readChildren: ReadChildren;
 }
@@ -51,14 +50,10 @@ export async function verifyWithController(
     declared: Declarations,
 ): Promise<void> {
     const { component, args } = context;
-    const [plan, children, declaredRoutes] = await Promise.all([
-        context.plan,
-        declared.readChildren(),
-        declared.routes,
-    ]);
+    const [plan, children] = await Promise.all([context.plan, declared.readChildren()]);
     if (plan === undefined || !canRunProviders()) return;
     const [gateway, ...others] = await Promise.all(
-        [declared.gateway, ...declaredRoutes].map((object) => findStored(context, object, children)),
+        [declared.gateway, ...declared.routes].map((object) => findStored(context, object, children)),
     );
     if (gateway === undefined) return;
     const routes = others.filter((route) => route !== undefined);
@@ -76,12 +71,7 @@ export async function verifyWithController(
         return;
     }
     if (!pulumi.runtime.isDryRun() && gateway.version !== undefined)
-        await requireAccepted(
-            context,
-            gateway,
-            routes,
-            await listUnissuedSecrets(plan, await declared.certificates),
-        );
+        await requireAccepted(context, gateway, routes, await listUnissuedSecrets(declared.certificates));
     await Promise.all([gateway, ...routes].map(({ reader }) => reader.keepReads(children)));
 }
 
@@ -103,16 +93,13 @@ async function findStored(
     return { resource, reader: new StatusReader(context, { ...object, ...name }), version, isChanged };
 }
 
-async function listUnissuedSecrets(
-    plan: GatewayPlan,
-    certificates: readonly DeclaredCertificate[],
-): Promise<readonly string[]> {
+async function listUnissuedSecrets(certificates: readonly DeclaredCertificate[]): Promise<readonly string[]> {
     const unready = certificates.map(async ({ resource }) =>
         isReady(await valueIfKnown(resource.status))
             ? []
             : (nameSchema.safeParse(await valueIfKnown(resource.metadata)).data?.name ?? []),
     );
-    return [...plan.undeclaredSecrets, ...(await Promise.all(unready)).flat()];
+    return (await Promise.all(unready)).flat();
 }
 
 async function requireAccepted(

@@ -32,8 +32,6 @@ export const NO_VALUE_DIFFERS: Readonly<Record<string, string>> = {
     "\\.tags$": "Resources get no tags, in place of an empty map.",
     "^GatewayTls\\.alerts\\.ruleLabels\\.": "If it is the only label, the rule gets an empty map of labels.",
     "^AccountMfa\\.(rules\\.\\*\\.description|accessKeys\\.\\*\\.tag)$": "The default does not apply.",
-    "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs$":
-        "The listeners of a new Gateway share a certificate.",
 };
 
 /** Arguments that the test leaves alone, with all below them: by a pattern of their keys, why. */
@@ -57,8 +55,6 @@ export const UNTRIED: Readonly<Record<string, string>> = {
 /** Arguments that cannot come or go in one deployment: the preview must refuse that. */
 export const REFUSED: Readonly<Record<string, string>> = {
     "^SshCertificates\\.vault": "The keys of authorities cannot move.",
-    "^GatewayTls\\.listeners\\.\\*\\.tls\\.certificateRefs$":
-        "A Gateway with a certificate for each listener keeps that, until the program declares `certificates`.",
     "^GatewayTls\\.listeners\\.\\*\\.tls$": "A host cannot leave a shared secret while that loses its name.",
     "^CertIssuers\\.certManager\\.(namespace|existingVersion)$": "It would uninstall cert-manager.",
     "^HsmCluster\\.activated$": "The HSMs and the key store that it declares hold keys.",

@@ -197,7 +197,6 @@ const CertIssuers: Sweep = {
 const INTERNAL = { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" };
 const limited = (leafLifetime: string) => ({ issuer: { ...LEAST.issuer, limits: { leafLifetime } } });
 const below = (parentGateway: object) => ({ gatewayClassName: undefined, parentGateway });
-const annotated = (duration: string) => ({ annotations: { "cert-manager.io/duration": duration } });
 
 const GatewayTls: Sweep = {
     base: () => LEAST,
@@ -215,7 +214,8 @@ const GatewayTls: Sweep = {
             certificate(limited("30d")),
             "from 7d to 30d",
         ],
-        annotations: [annotated("24h"), annotated("48h"), "from 1d to 2d"],
+        annotations: [{ annotations: INTERNAL }, {}, "scheme=internal"],
+        redirectHttp: [{ redirectHttp: true }, { redirectHttp: { httpsPort: 8443 } }, "from 443 to 8443"],
         "infrastructure.annotations": [{ infrastructure: { annotations: INTERNAL } }, {}, "scheme=internal"],
         gatewayClassName: [
             {},
@@ -232,7 +232,7 @@ const GatewayTls: Sweep = {
     cannot: {
         deletionProtection: "It only decides what is refused.",
         ...ALERTS,
-        "namespace gatewayName listeners.** routes.** redirectHttp secretPerListener":
+        "namespace gatewayName listeners.** routes.** secretPerListener":
             "They are an application's ordinary changes: what it serves, and under which name.",
         "issuer.** certificates.**":
             "The issuer decides what it signs. Another CA for a host gets a warning.",

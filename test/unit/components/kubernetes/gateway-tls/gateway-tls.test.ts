@@ -26,7 +26,7 @@ const plan = (changes: object): ReturnType<typeof parseAndPlan> =>
 const spec = (changes: object): Readonly<Record<string, unknown>> | undefined =>
     plan({ certificates: { "shop-tls": changes } }).certificates["shop-tls"]?.spec;
 
-test("the least: one listener, whose certificate is issued by the annotation", () => {
+test("the least: one listener, with its own certificate", () => {
     expect(plan({})).toEqual({
         gateway: {
             apiVersion: `${GATEWAY_API}/v1`,
@@ -34,7 +34,6 @@ test("the least: one listener, whose certificate is issued by the annotation", (
             metadata: {
                 name: "platform",
                 namespace: "infra",
-                annotations: { "cert-manager.io/cluster-issuer": "vault" },
             },
             spec: {
                 gatewayClassName: "cilium",
@@ -44,40 +43,33 @@ test("the least: one listener, whose certificate is issued by the annotation", (
                         hostname: "shop.priv.example.org",
                         port: 443,
                         protocol: "HTTPS",
-                        tls: terminate("platform-tls"),
+                        tls: terminate("platform-shop-tls"),
                         allowedRoutes: { namespaces: { from: "Same" } },
                     },
                 ],
             },
         },
-        certificates: {},
-        certificateSettings: [],
+        certificates: { "platform-shop-tls": expect.objectContaining({ kind: "Certificate" }) },
+        certificateSettings: [expect.objectContaining({ dnsNames: ["shop.priv.example.org"] })],
         routes: {},
         redirects: [],
-        secretNames: ["platform-tls"],
-        undeclaredSecrets: ["platform-tls"],
         listenerBindings: [
             { host: '"shop.priv.example.org" on port 443 of the Gateway "platform"', namespace: "infra" },
         ],
         warnings: [],
-        hostNames: ["shop.priv.example.org"],
     });
 });
 
-test("an Issuer has an annotation of its own; annotations and labels are kept beside it", () => {
+test("the Gateway has the program's annotations and labels, and no others", () => {
     const made = plan({
         issuer: { name: "vault", kind: "Issuer", namespace: "infra" },
-        annotations: { "cert-manager.io/duration": "24h", team: "platform" },
+        annotations: { team: "platform" },
         labels: { team: "platform" },
     });
     expect(made.gateway.metadata).toEqual({
         name: "platform",
         namespace: "infra",
-        annotations: {
-            "cert-manager.io/duration": "24h",
-            team: "platform",
-            "cert-manager.io/issuer": "vault",
-        },
+        annotations: { team: "platform" },
         labels: { team: "platform" },
     });
 });
@@ -99,8 +91,6 @@ describe("a certificate that is declared", () => {
             namespace: "infra",
             labels: { team: "platform" },
         });
-        expect(made.secretNames).toEqual(["shop-tls"]);
-        expect(made.hostNames).toEqual(["shop.priv.example.org", "web.priv.example.org"]);
         expect(made.certificates).toEqual({
             "shop-tls": {
                 apiVersion: "cert-manager.io/v1",

@@ -34,6 +34,15 @@ async function declare(changes: Partial<GatewayTlsArgs>) {
 test.each<[string, object]>([
     ["a certificate for each listener", { secretPerListener: true, labels: { team: "shop" } }],
     ["a shared one", { secretPerListener: false, annotations: { team: "shop" } }],
+    [
+        "a named one beside a default one",
+        {
+            listeners: [
+                ARGS.listeners[1],
+                { ...ARGS.listeners[0], tls: { certificateRefs: [{ name: "shop" }] } },
+            ],
+        },
+    ],
     ["a declared one", { certificates: { both: { dnsNames: ["*.example.org"] } } }],
     [
         "a ListenerSet",

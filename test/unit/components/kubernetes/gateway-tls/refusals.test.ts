@@ -88,7 +88,7 @@ describe("refused, with what to do", () => {
         [
             "no host name",
             one({ hostname: "" }),
-            'listeners[0].hostname: Missing hostname: cert-manager silently skips listeners without one. Use the name that clients ask for, such as "shop.example.org".',
+            'listeners[0].hostname: Missing hostname: the certificate needs one. Use the name that clients ask for, such as "shop.example.org".',
         ],
         [
             "an address",
@@ -119,11 +119,6 @@ describe("refused, with what to do", () => {
             "a redirect in quotes",
             { redirectHttp: "true" as unknown as boolean },
             'redirectHttp: Invalid value "true". Use true, false or { port: 8080 }, without quotes.',
-        ],
-        [
-            "an annotation with a typing error",
-            { annotations: { "cert-manager.io/durration": "720h" } },
-            'annotations["cert-manager.io/durration"]: cert-manager reads no such annotation. Did you mean "cert-manager.io/duration"?',
         ],
         [
             "a port in the host name",
@@ -183,7 +178,7 @@ describe("refused, with what to do", () => {
         [
             "Passthrough",
             one({ tls: { mode: "Passthrough" } }),
-            "listeners[0].tls.mode: With Passthrough, the Gateway uses no certificate, and cert-manager silently issues none. Remove it, or use another Gateway for this listener.",
+            "listeners[0].tls.mode: With Passthrough, the Gateway uses no certificate. Remove it, or use another Gateway for this listener.",
         ],
         [
             "a mode of its own",
@@ -213,7 +208,7 @@ describe("refused, with what to do", () => {
         [
             "a secret of another namespace",
             reference({ namespace: "shop" }),
-            'listeners[0].tls.certificateRefs[0].namespace: The secret is in "shop", but the Gateway is in "infra": cert-manager silently skips the listener. Remove the secret\'s namespace.',
+            'listeners[0].tls.certificateRefs[0].namespace: The secret is in "shop", but the Gateway is in "infra": cert-manager only issues into a Certificate\'s own namespace. Remove the secret\'s namespace.',
         ],
         [
             "another kind than a secret",
@@ -270,54 +265,19 @@ describe("refused, with what to do", () => {
             'routes["gw-https-443"]: The route that redirects from HTTP has the same name, and one would replace the other. Use another name.',
         ],
         [
-            "two issuers' annotations",
-            { annotations: { "cert-manager.io/issuer": "other" } },
-            'annotations["cert-manager.io/issuer"]: The component sets the issuer, and with two such annotations cert-manager issues nothing. Set `issuer` instead.',
-        ],
-        [
             "an issuer's annotation beside certificates",
             { ...certificate({}), annotations: { "cert-manager.io/cluster-issuer": "vault" } },
-            'annotations["cert-manager.io/cluster-issuer"]: With this annotation, cert-manager would create its own certificates for the secrets in `certificates`. Remove it.',
+            'annotations["cert-manager.io/cluster-issuer"]: With this annotation, cert-manager would create its own certificates for the listeners\' secrets. Remove it, and set `issuer`.',
         ],
         [
-            "an annotation that is not read beside certificates",
-            { ...certificate({}), annotations: { "cert-manager.io/duration": "24h" } },
-            'annotations["cert-manager.io/duration"]: cert-manager ignores this annotation when certificates are declared. Move the setting to `certificates`, which also replaces secretPerListener.',
-        ],
-        [
-            "an annotation for other objects",
-            { annotations: { "cert-manager.io/allow-direct-injection": "true" } },
-            'annotations["cert-manager.io/allow-direct-injection"]: cert-manager silently ignores this annotation on a Gateway. For certificates, it reads cert-manager.io/alt-names, cert-manager.io/common-name, cert-manager.io/duration, cert-manager.io/email-sans, cert-manager.io/ignore-tls-listeners, cert-manager.io/ip-sans, cert-manager.io/private-key-algorithm, cert-manager.io/private-key-encoding, cert-manager.io/private-key-rotation-policy, cert-manager.io/private-key-size, cert-manager.io/renew-before, cert-manager.io/renew-before-percentage, cert-manager.io/revision-history-limit, cert-manager.io/secret-template, cert-manager.io/subject-countries, cert-manager.io/subject-localities, cert-manager.io/subject-organizations, cert-manager.io/subject-organizationalunits, cert-manager.io/subject-postalcodes, cert-manager.io/subject-provinces, cert-manager.io/subject-serialnumber, cert-manager.io/subject-streetaddresses, cert-manager.io/usages.',
+            "an annotation with a setting",
+            { annotations: { "cert-manager.io/duration": "24h" } },
+            'annotations["cert-manager.io/duration"]: cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to `certificates`: see "Certificates from annotations" in node_modules/pulumi-portcullis/docs/operate/gateway.md.',
         ],
         [
             "listeners ignored",
             { annotations: { "cert-manager.io/ignore-tls-listeners": "shop" } },
-            "listeners[0].tls.certificateRefs: cert-manager issues no certificate for this listener. Set the secret that contains one.",
-        ],
-        [
-            "an annotation in days",
-            { annotations: { "cert-manager.io/duration": "90d" } },
-            'annotations["cert-manager.io/duration"]: Invalid duration "90d". cert-manager only accepts hours, minutes and seconds, such as "2160h".',
-        ],
-        [
-            "an annotation of minutes",
-            { annotations: { "cert-manager.io/duration": "30m" } },
-            'annotations["cert-manager.io/duration"]: Too short. cert-manager requires at least 1h.',
-        ],
-        [
-            "an annotation longer than the issuer's",
-            { annotations: { "cert-manager.io/duration": "4000h" } },
-            'annotations["cert-manager.io/duration"]: The validity is longer than 90d, the maximum of the ClusterIssuer "vault". Use a shorter time, or remove it.',
-        ],
-        [
-            "an annotation to renew at once",
-            { annotations: { "cert-manager.io/renew-before": "2160h" } },
-            'annotations["cert-manager.io/renew-before"]: The renewal time is not shorter than the validity, so the certificate would be renewed endlessly. Use a shorter time.',
-        ],
-        [
-            "an annotation of a long common name",
-            { annotations: { "cert-manager.io/common-name": "x".repeat(65) } },
-            'annotations["cert-manager.io/common-name"]: The common name has more than 64 bytes. Remove it: clients ignore it.',
+            'annotations["cert-manager.io/ignore-tls-listeners"]: This annotation does not keep a certificate from being issued. Remove it, and set tls.ownCertificate on those listeners.',
         ],
     ])("%s", (_what, changes, ...expected) => {
         expect(refusals(changes)).toEqual(expected);

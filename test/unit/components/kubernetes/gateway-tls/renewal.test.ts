@@ -1,4 +1,4 @@
-/** Renewal and usages with an issuer that decides the lifetime itself, as Let's Encrypt does. */
+/** Renewal with an issuer that decides the lifetime itself, as Let's Encrypt does. */
 import { expect, test } from "@jest/globals";
 import {
     certificate,
@@ -8,10 +8,8 @@ import {
     parseAndPlan,
 } from "../../../../support/kubernetes/gateway-arguments";
 
-const SHORT = { ...PLAIN, limits: { leafLifetime: "90d", shortestLifetime: "45d", allowClientAuth: false } };
+const SHORT = { ...PLAIN, limits: { leafLifetime: "90d", shortestLifetime: "45d" } };
 const BY_SHARE = { ...SHORT, certificateDefaults: { renewBeforePercentage: 33 } };
-const RENEW_BEFORE = "cert-manager.io/renew-before";
-const PERCENTAGE = "cert-manager.io/renew-before-percentage";
 
 const plan = (changes: object) => parseAndPlan("edge", { ...LEAST, issuer: SHORT, ...changes });
 
@@ -27,19 +25,8 @@ test.each<[object, object, string | undefined, number | undefined]>([
     expect([spec?.renewBefore, spec?.renewBeforePercentage]).toEqual([renewBefore, percentage]);
 });
 
-test("the issuer's percentage is an annotation, unless the program has its own time", () => {
-    const read = (annotations: object) =>
-        plan({ issuer: BY_SHARE, annotations }).gateway.metadata.annotations?.[PERCENTAGE];
-    expect([read({}), read({ [PERCENTAGE]: "20" }), read({ [RENEW_BEFORE]: "240h" })]).toEqual([
-        "33",
-        "20",
-        undefined,
-    ]);
-});
-
 test.each<[object, RegExp]>([
     [certificate({ renewBefore: "45d" }), /\.renewBefore: .* may last only 45d/],
-    [{ annotations: { [RENEW_BEFORE]: "1080h" } }, /renew-before"\]: .* may last only 45d/],
     [certificate({ renewBefore: "9d", renewBeforePercentage: 33 }), /Cannot be combined/],
     [certificate({ renewBeforePercentage: 0.33 }), /whole number from 1 to 99/],
     [certificate({ renewBeforePercentage: 100 }), /whole number from 1 to 99/],
@@ -49,10 +36,6 @@ test.each<[object, RegExp]>([
         /^issuer\.certificateDefaults/,
     ],
     [{ issuer: { ...PLAIN, limits: { shortestLifetime: "6 days" } } }, /^issuer\.limits\.shortestLifetime/],
-    [
-        { annotations: { "cert-manager.io/usages": "server auth, client auth" } },
-        /does not issue for "client auth"/,
-    ],
 ])("refuses %j", (changes, reason) => {
     expect(refusals({ issuer: SHORT, ...changes })).toEqual([expect.stringMatching(reason)]);
 });
@@ -61,5 +44,4 @@ test("warns of a time above two thirds of the shortest lifetime", () => {
     const warning = [expect.stringContaining("renews them soon after they are issued")];
     expect(plan(certificate({ renewBefore: "30d" })).warnings).toEqual([]);
     expect(plan(certificate({ renewBefore: "31d" })).warnings).toEqual(warning);
-    expect(plan({ annotations: { [RENEW_BEFORE]: "744h" } }).warnings).toEqual(warning);
 });

@@ -17,25 +17,6 @@ test("a Certificate claims its Secret, and a Helm release its record", () => {
     ]);
 });
 
-test.each(["Gateway", "ListenerSet"])("a %s claims the secrets that its annotations have issued", (kind) => {
-    const listeners = [
-        ...[{ name: "issued" }, { name: "bought" }, { name: "remote", namespace: "blog" }].map((secret) => ({
-            name: secret.name,
-            tls: { certificateRefs: [secret] },
-        })),
-        { name: "http" },
-    ];
-    const listNames = (annotations: object) =>
-        listClaims(`kubernetes:gateway.networking.k8s.io/v1:${kind}`, {
-            metadata: { ...metadata, annotations },
-            spec: { listeners },
-        }).map(({ name }) => name);
-    expect(listNames({})).toEqual(["edge"]);
-    expect(
-        listNames({ "cert-manager.io/issuer": UNKNOWN, "cert-manager.io/ignore-tls-listeners": "a, bought" }),
-    ).toEqual(["edge", "issued"]);
-});
-
 test.each([
     [undefined, ""],
     [{ matchLabels: { team: "web", stage: "live" } }, "stage=live,team=web"],

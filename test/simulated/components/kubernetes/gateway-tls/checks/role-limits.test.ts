@@ -25,7 +25,6 @@ const EC = { privateKey: { algorithm: "ECDSA", size: 256 } };
 const withRole = (limits: object) => ({
     issuer: { ...PLAIN, type: "vault", limits: { domains, ...limits } },
 });
-const annotate = (key: string, value: string) => ({ annotations: { [`cert-manager.io/${key}`]: value } });
 const listWarnings = (changes: object) => parseAndPlan("edge", { ...LEAST, ...changes }).warnings;
 const listSpecs = ({ resources }: Pick<TestStack, "resources">) =>
     resources.filter(({ inputs }) => inputs.kind === "Certificate").map(({ inputs }) => inputs.spec);
@@ -50,10 +49,9 @@ test.each<[string, object, object]>([
     ["only signs ECDSA", {}, certificate({ ...withRole({ keyType: "ec" }), keyAlgorithm: "RSA-2048" })],
     ['Invalid size for the keyType "rsa"', { keyBits: 256 }, {}],
     ["would have no common name", { requireCommonName: true }, LONG],
-    ["is not in any domain", {}, annotate("common-name", "shop.example.com")],
+    ["is not in any domain", {}, certificate({ commonName: "shop.example.com" })],
     ["limits.domains is empty", { domains: [] }, {}],
-    ["is not a host name", {}, annotate("common-name", "The Shop")],
-    ["renewed endlessly", { leafLifetime: "15d" }, annotate("renew-before", "360h")],
+    ["is not a host name", {}, certificate({ commonName: "The Shop" })],
     ["renewed endlessly", { leafLifetime: "15d" }, certificate({ validity: "90d", renewBefore: "15d" })],
 ])("refuses: %s", (reason, limits, changes) => {
     expect(refusals({ ...withRole(limits), ...changes })).toEqual([expect.stringContaining(reason)]);
@@ -66,13 +64,18 @@ test.each<[string, object, object, object]>([
     ["browsers cannot connect", { keyType: "ed25519" }, {}, { keyType: "any" }],
     ["in a loop", {}, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
     ["soon after", { leafLifetime: "16d" }, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
-    ["ignores this", { leafLifetime: "7d" }, annotate("renew-before", "360h"), { leafLifetime: "90d" }],
     ["longer than 30d", { leafLifetime: "30d" }, certificate({ validity: "90d" }), { leafLifetime: "90d" }],
-    ["leaves", { allowClientAuth: false }, annotate("usages", "client auth"), { allowClientAuth: true }],
-    ["rejects a subject", {}, annotate("subject-serialnumber", "1"), { allowSubjectSerialNumber: true }],
 ])("warns until the limits allow it: %s", (text, limits, changes, allowing) => {
     expect(listWarnings({ ...withRole(limits), ...changes })).toEqual([expect.stringContaining(text)]);
     expect(listWarnings({ ...withRole(allowing), ...changes })).toEqual([]);
+});
+
+test("warns that cert-manager ignores a renewal time above what the role grants", () => {
+    const changes = certificate({ validity: "90d", renewBefore: "15d" });
+    expect(listWarnings({ ...withRole({ leafLifetime: "7d" }), ...changes })).toEqual([
+        expect.stringContaining("longer than 7d"),
+        expect.stringContaining("ignores this"),
+    ]);
 });
 
 test("a wildcard listener serves the hosts that its certificate lists, by a role without wildcards", () => {
@@ -165,29 +168,5 @@ describe("a deployment", () => {
         };
         await preview(program);
         await expect(deploy(program)).rejects.toThrow("only signs RSA keys");
-    });
-
-    test("by annotations changes the kind of key only if cert-manager may replace the key", async () => {
-        const program = (keyType: string, policy: string) =>
-            declare({ limits: { keyType } }, annotate("private-key-rotation-policy", policy));
-        const stack = await deploy(program("rsa", "Never"));
-        await expect(stack.preview(program("ec", "Never"))).rejects.toThrow("from RSA-2048 to EC-P256");
-        await stack.update(program("ec", "Always"));
-        expect(
-            stack.resources.find(({ inputs }) => inputs.kind === "Gateway")?.inputs.metadata,
-        ).toMatchObject(annotate("private-key-algorithm", "ECDSA"));
-        await stack.update(program("ec", "Never"));
-        expect(JSON.stringify((await stack.preview(declare({}))).warnings)).toContain(
-            "from EC-P256 to RSA-2048",
-        );
-    });
-
-    test("by annotations warns once, until the certificates are declared", async () => {
-        const program = declare({}, annotate("duration", "48h"));
-        const stack = await deploy(program);
-        expect((await stack.preview(program)).warnings).toEqual([expect.stringContaining("deprecated")]);
-        const declared = await stack.preview(declare({}, { secretPerListener: true }));
-        expect(listSpecs(declared)).toMatchObject([RSA]);
-        expect(declared.warnings).toEqual([]);
     });
 });

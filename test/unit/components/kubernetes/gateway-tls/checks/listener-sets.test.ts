@@ -21,7 +21,7 @@ describe("listeners for another Gateway", () => {
         expect(gateway).toMatchObject({
             apiVersion: "gateway.networking.k8s.io/v1",
             kind: "ListenerSet",
-            metadata: { annotations: { "cert-manager.io/cluster-issuer": "vault" }, namespace: "shop" },
+            metadata: { namespace: "shop" },
             spec: { parentRef: { ...PARENT, kind: "Gateway" }, listeners: [{ name: "shop" }] },
         });
         expect(gateway.spec).not.toHaveProperty("gatewayClassName");
@@ -98,12 +98,16 @@ describe("a listener of TLS without HTTP", () => {
 test("listeners that share a certificate are told of, until the program says what it wants", () => {
     const listeners = ["a", "b"].map((name) => ({ name, hostname: `${name}.priv.example.org` }));
     const notes = (changes: object) => parseAndPlan("edge", { ...LEAST, listeners, ...changes }).warnings;
-    expect(notes({})).toEqual([expect.stringContaining('share the certificate in "platform-tls"')]);
+    const named = listeners.map((listener) => ({
+        ...listener,
+        tls: { certificateRefs: [{ name: "both" }] },
+    }));
+    expect(notes({ listeners: named })).toEqual([expect.stringContaining('share the certificate in "both"')]);
     expect(notes({ secretPerListener: false })).toEqual([]);
-    expect(notes({ secretPerListener: true })).toEqual([]);
+    expect(notes({})).toEqual([]);
     expect(notes({ certificates: { "platform-tls": {} } })).toEqual([
         expect.stringContaining('share the certificate in "platform-tls"'),
     ]);
     expect(notes({ certificates: { "platform-tls": {} }, secretPerListener: false })).toEqual([]);
-    expect(notes({ listeners: [listeners[0], { ...listeners[1], port: 8443 }] })).toEqual([]);
+    expect(notes({ listeners: [named[0], { ...named[1], port: 8443 }] })).toEqual([]);
 });

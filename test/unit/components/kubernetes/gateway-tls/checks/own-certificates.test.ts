@@ -17,7 +17,6 @@ const BOUGHT = {
     tls: { certificateRefs: [{ name: "bought" }], ownCertificate: true },
 };
 const given = { ...LEAST, issuer: PLAIN, listeners: [WILD, SHOP] };
-const IGNORED = "cert-manager.io/ignore-tls-listeners";
 
 function secretsOf(changes: object): readonly unknown[] {
     const { spec } = parseAndPlan("edge", { ...given, ...changes }).gateway;
@@ -26,23 +25,14 @@ function secretsOf(changes: object): readonly unknown[] {
 }
 
 test("listeners share a secret, or have one each", () => {
-    expect(secretsOf({})).toEqual(["platform-tls", "platform-tls"]);
-    expect(secretsOf({ secretPerListener: true })).toEqual(["platform-wild-tls", "platform-shop-tls"]);
+    expect(secretsOf({ secretPerListener: false })).toEqual(["platform-tls", "platform-tls"]);
+    expect(secretsOf({})).toEqual(["platform-wild-tls", "platform-shop-tls"]);
     const notesOf = (changes: object) => parseAndPlan("edge", { ...given, ...changes }).warnings;
-    expect(notesOf({})).toEqual([
-        '"shop.example.org" and "*.example.org" are in the same certificate, which Let\'s Encrypt rejects. Set secretPerListener: true, or use another secret for one of the listeners.',
-    ]);
-    expect(notesOf({ secretPerListener: true })).toEqual([]);
+    expect(notesOf({})).toEqual([]);
+    expect(notesOf({ secretPerListener: false })).toEqual([]);
     const dnsNames = ["*.example.org", "shop.example.org"];
     expect(notesOf({ certificates: { "platform-tls": { dnsNames } } })).toEqual([
         expect.stringContaining("Remove the first: the wildcard covers it."),
-    ]);
-});
-
-test("an annotation of nearly cert-manager's name is warned of", () => {
-    const annotations = { "cert-manger.io/duration": "720h", "example.org/duration": "720h" };
-    expect(parseAndPlan("edge", { ...given, annotations, secretPerListener: true }).warnings).toEqual([
-        'cert-manager does not read annotations["cert-manger.io/duration"]. Did you mean "cert-manager.io/duration"?',
     ]);
 });
 
@@ -61,7 +51,7 @@ test("two components cannot declare the same objects in one cluster", () => {
         `routes: ${as('HTTPRoute "shop"')}`,
     ]);
     // An internal and a public Gateway may serve one certificate.
-    const tls = { certificateRefs: [{ name: "platform-tls" }] };
+    const tls = { certificateRefs: [{ name: "platform-tls" }], ownCertificate: true };
     const listeners = [{ ...SHOP, tls }];
     const second = parseAndPlan("other", { ...given, gatewayName: "second", listeners });
     expect(addClaims(claims, "other", second)).toEqual([]);
@@ -77,19 +67,18 @@ describe("a certificate of one's own", () => {
         });
         expect(Object.keys(plan.certificates)).toEqual(["shop-tls"]);
         expect(plan.certificates["shop-tls"]?.spec).toMatchObject({ dnsNames: ["shop.example.org"] });
-        expect(plan.secretNames).toEqual(["shop-tls", "bought"]);
+        expect(secretsOf({ listeners: [SHOP, BOUGHT], certificates: { "shop-tls": {} } })).toEqual([
+            "shop-tls",
+            "bought",
+        ]);
         expect(JSON.stringify(plan.alerts)).not.toContain("bought");
     });
 
     test("stands beside one for each other listener", () => {
-        const plan = parseAndPlan("edge", { ...given, listeners: [SHOP, BOUGHT], secretPerListener: true });
+        const plan = parseAndPlan("edge", { ...given, listeners: [SHOP, BOUGHT] });
         expect(Object.keys(plan.certificates)).toEqual(["platform-shop-tls"]);
-        expect(plan.secretNames).toEqual(["platform-shop-tls", "bought"]);
+        expect(secretsOf({ listeners: [SHOP, BOUGHT] })).toEqual(["platform-shop-tls", "bought"]);
         expect(plan.gateway.metadata.annotations).toBeUndefined();
-        const named = { ...SHOP, tls: { certificateRefs: [{ name: "shop-tls" }] } };
-        expect(refusals({ issuer: PLAIN, listeners: [named], secretPerListener: true })).toEqual([
-            "listeners[0].tls.certificateRefs: With secretPerListener, the secret already has a name. Remove certificateRefs, or set ownCertificate if the secret contains your own certificate.",
-        ]);
     });
 
     test("may be for any names, and in another namespace", () => {
@@ -106,26 +95,7 @@ describe("a certificate of one's own", () => {
         });
     });
 
-    test("is left alone by cert-manager 1.21, where the annotation says so", () => {
-        const { tls } = BOUGHT;
-        const bought = { ...BOUGHT, tls: { certificateRefs: tls.certificateRefs } };
-        const { gateway } = parseAndPlan("edge", {
-            ...given,
-            listeners: [SHOP, bought],
-            annotations: { [IGNORED]: "bought" },
-        });
-        expect(gateway.metadata.annotations).toEqual({
-            "cert-manager.io/cluster-issuer": "plain",
-            [IGNORED]: "bought",
-        });
-    });
-
     test.each<readonly [string, object, string]>([
-        [
-            "by the annotation",
-            { listeners: [SHOP, BOUGHT] },
-            `listeners[1].tls.ownCertificate: cert-manager would overwrite your certificate: GatewayTls gives this Gateway the annotation cert-manager.io/cluster-issuer or cert-manager.io/issuer, which requests a certificate for every listener. Set secretPerListener: true, or declare the certificates of the other listeners in \`certificates\`.`,
-        ],
         [
             "declared as well",
             { listeners: [BOUGHT], certificates: { bought: {} } },
@@ -135,7 +105,6 @@ describe("a certificate of one's own", () => {
             "in the secret of another listener",
             {
                 listeners: [{ ...SHOP, tls: { certificateRefs: [{ name: "bought" }] } }, BOUGHT],
-                annotations: { [IGNORED]: "bought" },
             },
             'listeners[1].tls.certificateRefs: The certificate issued for the listener "shop" would overwrite yours. Use another secret for that listener, or set ownCertificate there too.',
         ],
@@ -143,11 +112,6 @@ describe("a certificate of one's own", () => {
             "without its secret",
             { listeners: [{ ...SHOP, tls: { ownCertificate: true } }], certificates: {} },
             'listeners[0].tls.certificateRefs: Required with ownCertificate. Set it to the secret with your certificate, such as [{ name: "bought" }].',
-        ],
-        [
-            "of a listener that is not there",
-            { annotations: { [IGNORED]: "shopp" } },
-            `annotations["${IGNORED}"]: There is no listener "shopp". Remove it, or correct its name.`,
         ],
         [
             "one each beside declared ones",
@@ -162,12 +126,7 @@ describe("a certificate of one's own", () => {
 describe("an issuer of another group", () => {
     const issuer = { name: "private-ca", kind: "AWSPCAClusterIssuer", group: "awspca.cert-manager.io" };
 
-    test("is named by annotations, or in each certificate", () => {
-        expect(parseAndPlan("edge", { ...given, issuer }).gateway.metadata.annotations).toEqual({
-            "cert-manager.io/issuer": "private-ca",
-            "cert-manager.io/issuer-kind": "AWSPCAClusterIssuer",
-            "cert-manager.io/issuer-group": "awspca.cert-manager.io",
-        });
+    test("is named in each certificate", () => {
         const { certificates } = parseAndPlan("edge", { ...given, issuer, certificates: { all: {} } });
         expect(certificates.all?.spec).toMatchObject({ issuerRef: issuer });
     });
@@ -191,19 +150,8 @@ test("an issuer that asks for a common name and a kind of key gets both, unless 
     expect(specOf({ keyAlgorithm: "EC-P384", commonName: "*.example.org" })).toMatchObject({
         privateKey: { algorithm: "ECDSA" },
     });
-    const { annotations } = parseAndPlan("edge", { ...given, issuer }).gateway.metadata;
-    expect(annotations).toMatchObject({ "cert-manager.io/common-name": "*.example.org" });
     const each = parseAndPlan("edge", { ...given, issuer, secretPerListener: true });
     expect(each.certificates["platform-shop-tls"]?.spec).toMatchObject({ commonName: "shop.example.org" });
-    // An annotation would give every certificate the same.
-    const secret = { ...SHOP, tls: { certificateRefs: [{ name: "shop-tls" }] } };
-    const several = parseAndPlan("edge", { ...given, issuer, listeners: [WILD, secret] });
-    expect(several.gateway.metadata.annotations).toEqual({ "cert-manager.io/cluster-issuer": "plain" });
-    expect(several.warnings).toEqual(
-        ["platform-tls", "shop-tls"].map((name) =>
-            expect.stringContaining(`"${name}" would have no common name`),
-        ),
-    );
 });
 
 test("addresses and the load balancer's settings go to the controller", () => {

@@ -10,7 +10,7 @@ import { scriptProviders, useQuietConsole } from "../../../vault/scripted-provid
 
 const STAGING = { ...PLAIN, name: "letsencrypt-staging" };
 const PRODUCTION = { ...PLAIN, name: "letsencrypt-production" };
-const ANNOTATED = { secretPerListener: false };
+const SHARING = { secretPerListener: false };
 
 const listen = (name: string, host = name, more: object = {}) => ({
     name,
@@ -111,13 +111,6 @@ describe("a name that leaves a served secret", () => {
             serve(listen("https-0", "blog"), listen("shop", "shop", { port: 8443 })),
             serve(listen("https-0", "shop", { port: 8443 })),
         ],
-        [
-            "a certificate from annotations is taken over",
-            ["api"],
-            { ...ANNOTATED, ...numbered("shop", "api") },
-            declared({ shop: "platform-tls", api: "two" }),
-            declared({ shop: "platform-tls", api: "platform-tls" }),
-        ],
     ])("is refused if %s", (_, hosts, before, after, safe) => {
         expect(review(before, after).refusals).toEqual(hosts.map((host) => about(host, "would lose TLS")));
         expect(review(before, safe)).toEqual(QUIET);
@@ -149,9 +142,9 @@ describe("a name that leaves a served secret", () => {
             serve(listen("shop"), listen("other", "blog", { port: 8443 })),
         ],
         [
-            "cert-manager follows the Gateway",
-            { ...ANNOTATED, ...numbered("shop", "api") },
-            { ...ANNOTATED, ...numbered("blog", "shop") },
+            "its listener's host is replaced in a shared secret",
+            { ...SHARING, ...numbered("shop", "api") },
+            { ...SHARING, ...numbered("blog", "shop") },
         ],
     ])("passes if %s", (_, before, after) => {
         expect(review(before, after)).toEqual(QUIET);
@@ -174,12 +167,9 @@ describe("a name that leaves a served secret", () => {
     });
 });
 
-describe.each([
-    ["declared", {}],
-    ["from annotations", ANNOTATED],
-])("another issuer of certificates %s", (_, mode) => {
+describe("another issuer", () => {
     const change = (before: object, after: object) =>
-        review({ ...mode, issuer: { ...PLAIN, ...before } }, { ...mode, issuer: { ...PLAIN, ...after } });
+        review({ issuer: { ...PLAIN, ...before } }, { issuer: { ...PLAIN, ...after } });
     const EXTERNAL = { kind: "AWSPCAClusterIssuer", group: "awspca.cert-manager.io" };
 
     test.each<[object, object, string]>([
@@ -217,17 +207,11 @@ test("a warning of another CA names the hosts that stay, whatever else changes",
 
 describe("a secret that may not exist", () => {
     const bought = (name: string, namespace?: string) => serve(listen("shop", "shop", own(name, namespace)));
-    const ignored = { ...ANNOTATED, annotations: { "cert-manager.io/ignore-tls-listeners": "shop" } };
 
     test.each<[object, object, string]>([
         [{}, bought("bought"), "infra/bought"],
         [bought("bought"), bought("renewed"), "infra/renewed"],
         [bought("bought"), bought("bought", "other"), "other/bought"],
-        [
-            ANNOTATED,
-            { ...ignored, ...serve(listen("shop", "shop", from("bought")), listen("api")) },
-            "infra/bought",
-        ],
     ])("gets a warning: %j to %j", (before, after, secret) => {
         expect(review(before, after).warnings).toEqual([
             about("shop", "will get your own certificate"),
@@ -242,9 +226,9 @@ describe("a secret that may not exist", () => {
     });
 
     test("gets a warning if cert-manager fills it, unless the update waits", () => {
-        expect(review({}, ANNOTATED).warnings).toEqual([about("shop", 'move to the secret "platform-tls"')]);
+        expect(review({}, SHARING)).toEqual(QUIET);
         expect(review({}, { gatewayName: "other" }).warnings).toEqual([about("shop", "move to the secret")]);
-        expect(review(ANNOTATED, {})).toEqual(QUIET);
+        expect(review(SHARING, {})).toEqual(QUIET);
         expect(review(bought("bought"), {}).warnings).toEqual([about("shop", "will get a certificate")]);
     });
 });
