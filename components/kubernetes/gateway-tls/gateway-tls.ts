@@ -63,7 +63,6 @@ export class GatewayTls extends Component {
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
-        throwIfFailures("GatewayTls", name, checkReferencedNames(settings));
         const owner = { component: this, name, args: settings };
         const { readChildren, ...childContext } = this.createChildContext(settings);
         const deployed = {
@@ -119,7 +118,7 @@ function validateAndPlan(
         });
     return Promise.all([planned, deployed.readChildren()]).then(async ([plan, children]) => {
         if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
-        await refuse(checkRedirectChange(children, args));
+        await refuse([...checkReferencedNames(args), ...checkRedirectChange(children, args)]);
         if (plan === undefined) {
             if (children.length > 0) warn(UNKNOWN_WARNING, component);
             return undefined;

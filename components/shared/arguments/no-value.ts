@@ -35,7 +35,7 @@ const LIMITS = [
 const DECIDING = [
     "authority.commonName clients.*.commonName backupIpRanges gatewayName identity.roleArn trailLogGroup",
     "DevelopmentVault.address privateZoneId vpcId subnetIds image.id existingArn saml.metadata",
-    "VaultBackup.oidcProviderArn remoteKey appRole.secretName",
+    "VaultBackup.oidcProviderArn remoteKey appRole.secretName tls.certificateRefs",
     "AccountMfa.operator permittedIpRanges image.owner image.name revocationUrl copyTo.bucketName sealPlugin.url",
 ];
 

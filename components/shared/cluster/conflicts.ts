@@ -13,6 +13,8 @@ export interface LiveObject {
     readonly bundle: string;
     /** The programs that have written its fields. */
     readonly managers: string;
+    /** The kinds of the objects that own it. */
+    readonly owners: string;
 }
 
 export interface Conflict {
@@ -38,6 +40,11 @@ export function formatObject({
     return `${kind} "${namespace === "" ? "" : `${namespace}/`}${name}"`;
 }
 
+/** @param target kubectl's arguments for the objects */
+export function formatDisownCommand(target: string): string {
+    return `kubectl patch ${target} --type=merge -p '{"metadata":{"ownerReferences":null}}'`;
+}
+
 /** @param upserts whether the provider is set to take existing objects over */
 export function findConflict(claim: Claim, live: LiveObject, upserts: boolean): Conflict | undefined {
     const { kind, name } = claim;
@@ -61,6 +68,11 @@ export function findConflict(claim: Claim, live: LiveObject, upserts: boolean): 
             return { isRefused: false, message };
         }
         case "provider": {
+            if (kind === "Certificate" && live.owners !== "") {
+                const command = formatDisownCommand(`certificate ${name} -n ${live.namespace}`);
+                const message = `${exists}, and its owner (${live.owners}) would undo changes to it. Use another secret. To take it over, run \`${command}\`, and then one update with ${UPSERT}.`;
+                return { isRefused: true, message };
+            }
             const remedy = REMEDIES[kind] ?? RENAME;
             const message = upserts
                 ? `${exists}. With upsertExistingObjects, this stack takes it over, and \`pulumi destroy\` will delete it. If it is not yours, stop. ${remedy}.`

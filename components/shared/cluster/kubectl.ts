@@ -29,6 +29,7 @@ const FIELDS = [
     `annotations.${escapeKey(CERTIFICATE_ANNOTATION)}`,
     `labels.${escapeKey(BUNDLE_LABEL)}`,
     "managedFields[*].manager",
+    "ownerReferences[*].kind",
 ];
 const TEMPLATE = `{range .items[*]}${FIELDS.map((field) => `{.metadata.${field}}`).join('{"\\t"}')}{"\\n"}{end}`;
 
@@ -60,8 +61,9 @@ export async function listObjects(
 }
 
 function parseLine(line: string): LiveObject {
-    const [name = "", namespace = "", certificate = "", bundle = "", managers = ""] = line.split("\t");
-    return { name, namespace, certificate, bundle, managers };
+    const [name = "", namespace = "", certificate = "", bundle = "", managers = "", owners = ""] =
+        line.split("\t");
+    return { name, namespace, certificate, bundle, managers, owners };
 }
 
 /** Quotes nothing, because kubectl's errors can contain parts of the kubeconfig or of an object. */

@@ -136,21 +136,26 @@ describe("Gateways of 0.6.0 with certificates from annotations", function () {
 
     it("keep their secrets and their TLS through the step", () =>
         keepServing(async () => {
-            const { message } = await failureOf(stack.preview());
-            const commands = new Set(message.match(/kubectl patch [^`]+/g));
-            assert.equal(commands.size, TAKEN_OVER.length, message);
             const kubeconfig = join(directory, "kubeconfig");
             writeFileSync(kubeconfig, cluster.kubeconfig);
-            for (const command of commands) {
+            const followRefusal = async () => {
+                const { message } = await failureOf(stack.preview());
+                const [command = assert.fail(message)] = /kubectl patch [^`]+/.exec(message) ?? [];
                 const script = `${command} --kubeconfig "${kubeconfig}"`;
                 const { code, stderr } = await runProgram("sh", ["-c", script], { timeoutMs: 60_000 });
                 assert.equal(code, 0, stderr);
-            }
-            Object.assign(process.env, UPSERT);
-            await stack.up().finally(() => {
+            };
+            await followRefusal();
+            try {
+                Object.assign(process.env, UPSERT);
+                // The other Gateway still owns its Certificate.
+                await followRefusal();
+                await stack.up();
+            } finally {
                 for (const name of Object.keys(UPSERT)) Reflect.deleteProperty(process.env, name);
-            });
-            assert.deepEqual(changesOf(await stack.preview({ refresh: true })), {});
+            }
+            const next = await stack.preview({ refresh: true, diff: true });
+            assert.deepEqual(changesOf(next), {}, next.stdout);
         }));
 
     it("have the declared certificates, which cert-manager renews", () =>

@@ -1,7 +1,7 @@
 /** Compares the certificate with which a Gateway serves each host today with the planned one. */
 import type { StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { UPSERT } from "../../../shared/cluster/conflicts";
+import { formatDisownCommand, UPSERT } from "../../../shared/cluster/conflicts";
 import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
 import { certificateCovers, listenerAccepts } from "../../api/names";
 import { getAcmeIssuerName } from "../../cert-issuers/acme";
@@ -122,7 +122,7 @@ export function reviewAnnotatedSecrets(
         `certificate ${[...new Set(names)].join(" ")} -n ${metadata.namespace}`;
     const taken = secrets.filter((secret) => !overwrites && Object.hasOwn(certificates, secret));
     const left = secrets.filter((secret) => !Object.hasOwn(certificates, secret));
-    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`kubectl patch ${target(taken)} --type=merge -p '{"metadata":{"ownerReferences":null}}'\`, and then one update with ${UPSERT}, which changes nothing else. See ${TAKEOVER_PAGE}.`;
+    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`${formatDisownCommand(target(taken))}\`, and then one update with ${UPSERT}, which changes nothing else. See ${TAKEOVER_PAGE}.`;
     const warning = `cert-manager goes on renewing the certificates from the Gateway's annotations, outside this stack. After the update, run \`kubectl delete ${target(left)}\`, unless something still needs them.`;
     return {
         failures: taken.length > 0 ? [{ property: "listeners", reason }] : [],

@@ -58,8 +58,8 @@ test.each<[string, Partial<GatewayTlsArgs>, Record<string, (typeof SHOP)[]>]>([
     );
 });
 
-test("a secret that only an output names is refused", () => {
-    expect(declare({ listeners: [from(SHOP, pulumi.output("shop"))] })).toThrow(
+test("a secret that only an output names is refused", async () => {
+    await expect(deploy(declare({ listeners: [from(SHOP, pulumi.output("shop"))] }))).rejects.toThrow(
         "listeners[0].tls.certificateRefs: The secret's name is an output",
     );
 });

@@ -45,7 +45,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         issuer.limits.allowSubjectSerialNumber issuer.certificateDefaults
         issuer.certificateDefaults.keyAlgorithm issuer.certificateDefaults.commonName
         issuer.certificateDefaults.renewBeforePercentage issuer.waitForCertificates listeners.*.port
-        listeners.*.protocol listeners.*.tls.mode listeners.*.tls.certificateRefs
+        listeners.*.protocol listeners.*.tls.mode
         listeners.*.tls.certificateRefs.*.namespace listeners.*.tls.certificateRefs.*.kind
         listeners.*.tls.certificateRefs.*.group listeners.*.allowedRoutes certificates certificates.*.issuer
         certificates.*.issuer.group certificates.*.issuer.namespace certificates.*.issuer.type

@@ -39,8 +39,19 @@ test.each<[Claim["writer"], Partial<LiveObject>, boolean, boolean | undefined]>(
     ["trust-manager", { bundle: "edge" }, false, undefined],
     ["trust-manager", { managers: "pulumi-kubernetes" }, true, true],
 ])("%s meets %j, with upserts %p: refused is %p", (writer, marks, upserts, isRefused) => {
-    const live = { ...metadata, certificate: "", bundle: "", managers: "", ...marks };
+    const live = { ...metadata, certificate: "", bundle: "", managers: "", owners: "", ...marks };
     expect(findConflict({ ...metadata, writer, kind: "Secret", group: "" }, live, upserts)?.isRefused).toBe(
         isRefused,
     );
+});
+
+test("a Certificate is only taken over once it has no owner", () => {
+    const claim = { ...metadata, writer: "provider", kind: "Certificate", group: "cert-manager.io" } as const;
+    const meet = (owners: string) =>
+        findConflict(claim, { ...metadata, certificate: "", bundle: "", managers: "", owners }, true);
+    expect(meet("Gateway")).toEqual({
+        isRefused: true,
+        message: expect.stringContaining("kubectl patch certificate edge -n shop"),
+    });
+    expect(meet("")?.isRefused).toBe(false);
 });
