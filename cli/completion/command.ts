@@ -1,4 +1,7 @@
-/** Defines `portcullis completion`, which prints a shell script that completes commands, options and their values. */
+/**
+ * Defines `portcullis completion`, which prints a shell script that completes commands, options and their values. The
+ * library for Commander, `@bomb.sh/tab`, starts Node at each Tab, and has no licence file, so it cannot be bundled.
+ */
 import { Argument, Command } from "commander";
 import { withExamples } from "../shared/help";
 import { buildBashScript } from "./bash";

@@ -1,4 +1,5 @@
 /** Formats the report of `portcullis status` for people. Only what is in order is ever shortened. */
+import { formatDuration } from "../../provider/shared/duration";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { sanitizeLine } from "../../provider/shared/text/one-line";
 import { wrapText } from "../../provider/shared/text/wrap";
@@ -11,7 +12,6 @@ const LINE_WIDTH = 80;
 const SCREEN_LINES = 40;
 /** The width of the left column, with its indentation. */
 const LABEL_WIDTH = 16;
-const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 
 /** How much is shown of what is in order. A group is a component's expiries that have the same step. */
 const SUMMARY = {
@@ -170,18 +170,6 @@ function formatExpiry({ at, component, what }: ExpiryReport, now: number): Lines
 export function formatTimeLeft(at: string, now: number): string {
     const left = Date.parse(at) - now;
     return left > 0 ? `in ${formatDuration(left)}` : `${formatDuration(-left)} ago`;
-}
-
-/** Rounds down, so that no more time seems to be left than there is. */
-function formatDuration(milliseconds: number): string {
-    const [unit, length] =
-        milliseconds >= 2 * DAY_MS
-            ? ["day", DAY_MS]
-            : milliseconds >= HOUR_MS
-              ? ["hour", HOUR_MS]
-              : ["minute", 60_000];
-    const count = Math.floor(milliseconds / length);
-    return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
 
 function formatGate(

@@ -1,4 +1,4 @@
-/** Reads the settings of the user's AWS profiles, from the files that the AWS CLI reads. */
+/** Reads the user's AWS profiles from the AWS CLI's files, synchronously, which the SDK's loader cannot. */
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { readFileText } from "./input/file-text";

@@ -1,4 +1,4 @@
-/** Serialises JSON canonically, so that equal values produce identical text. */
+/** Serialises JSON so that equal values produce identical text. CommonJS cannot load the library `canonicalize`. */
 
 /**
  * Returns JSON with sorted keys, no white space and no undefined properties. The format is that of RFC 8785, so other

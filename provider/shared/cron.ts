@@ -1,4 +1,7 @@
-/** Parses the schedules of Kubernetes CronJobs, and computes the intervals between their runs. */
+/**
+ * Parses the schedules of Kubernetes CronJobs, and computes the intervals between their runs. `cron-parser` accepts
+ * what Kubernetes refuses: the weekday 7, `L`, `#` and six fields.
+ */
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

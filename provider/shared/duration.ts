@@ -1,4 +1,4 @@
-/** Parses durations such as "365d" and "8h" into milliseconds. */
+/** Parses durations such as "365d" and "8h" into milliseconds, and formats them. */
 import { z } from "zod";
 import { PortcullisError } from "./errors";
 
@@ -28,6 +28,15 @@ export function formatWholeSeconds(seconds: number): string | undefined {
         ([, size]) => seconds % size === 0,
     );
     return unit && `${seconds / unit[1]}${unit[0]}`;
+}
+
+/** Words a duration in the largest unit that fits twice. Rounds down, so that no more time seems left than there is. */
+export function formatDuration(milliseconds: number): string {
+    const [unit, unitMs] = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000 }).find(
+        ([, size]) => milliseconds >= 2 * size,
+    ) ?? ["second", 1_000];
+    const count = Math.max(0, Math.floor(milliseconds / unitMs));
+    return `${count} ${unit}${count === 1 ? "" : "s"}`;
 }
 
 /**

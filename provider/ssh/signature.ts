@@ -1,4 +1,4 @@
-/** Verifies signatures made by `ssh-keygen -Y sign` (OpenSSH's PROTOCOL.sshsig) with node:crypto. */
+/** Verifies signatures made by `ssh-keygen -Y sign` (OpenSSH's PROTOCOL.sshsig), which ssh2 cannot. */
 import { createHash, verify, type KeyObject } from "node:crypto";
 import { parseSshKeyBlob, type SshKey } from "./key-object";
 import { encodeStrings, WireReader } from "./wire";

@@ -1,5 +1,6 @@
 /** Selects a fleet's accounts by name patterns, for the option `--only`. */
 import { PortcullisError } from "../../provider/shared/errors";
+import { compileWildcards } from "../../provider/shared/text/wildcards";
 import type { FleetAccount } from "./fleet";
 
 /**
@@ -12,7 +13,7 @@ export function selectAccounts(
     patterns: readonly string[] = [],
 ): readonly FleetAccount[] {
     if (patterns.length === 0) return accounts;
-    const matchers = patterns.map((pattern) => ({ pattern, regExp: globToRegExp(pattern) }));
+    const matchers = patterns.map((pattern) => ({ pattern, regExp: compileWildcards(pattern) }));
     const unmatched = matchers.find(({ regExp }) => !accounts.some(({ name }) => regExp.test(name)));
     if (unmatched !== undefined) {
         throw new PortcullisError({
@@ -23,9 +24,4 @@ export function selectAccounts(
         });
     }
     return accounts.filter(({ name }) => matchers.some(({ regExp }) => regExp.test(name)));
-}
-
-function globToRegExp(pattern: string): RegExp {
-    const escaped = pattern.replaceAll(/[^\w*?-]/g, "\\$&");
-    return new RegExp(`^${escaped.replaceAll("*", ".*").replaceAll("?", ".")}$`);
 }

@@ -1,4 +1,7 @@
-/** Exchanges a SAML response or an ID token for temporary AWS credentials, in one unsigned call to STS. */
+/**
+ * Exchanges a SAML response or an ID token for temporary AWS credentials, in one unsigned call to STS. It does without
+ * the SDK, because `portcullis credentials` must start fast.
+ */
 import { createAgent, type NetworkOptions } from "../../../provider/shared/https/agent";
 import { sendHttpRequest, type HttpResponse } from "../../../provider/shared/https/send-request";
 import { isPermanentFailure, TransportFailure } from "../../../provider/shared/https/failure";

@@ -1,4 +1,5 @@
 /** Formats what a CloudHSM approver is about to sign: a manifest (a proposed operation) or a quorum token. */
+import { formatDuration } from "../../../provider/shared/duration";
 import { listSideEffects } from "../../../provider/cloudhsm/operation/side-effects";
 import { readApprovalData } from "../../../provider/cloudhsm/token/approval-data";
 import type { Tally } from "../../../provider/cloudhsm/manifest/approvals";
@@ -86,10 +87,5 @@ function formatNames(names: readonly string[]): string {
 }
 
 function formatTimeLeft(expiresAt: Date, now: Date): string {
-    const seconds = Math.floor((expiresAt.getTime() - now.getTime()) / 1000);
-    if (seconds < 0) return "expired";
-    if (seconds < 120) return `${seconds} seconds left`;
-    if (seconds < 7200) return `${Math.floor(seconds / 60)} minutes left`;
-    if (seconds < 172_800) return `${Math.floor(seconds / 3600)} hours left`;
-    return `${Math.floor(seconds / 86_400)} days left`;
+    return expiresAt < now ? "expired" : `${formatDuration(expiresAt.getTime() - now.getTime())} left`;
 }

@@ -1,5 +1,6 @@
 /** Formats rows of text as aligned columns that fit the width of a terminal. */
 import { escapeControls } from "../../../provider/shared/text/escape-controls";
+import { wrapText } from "../../../provider/shared/text/wrap";
 
 /** A cell with a style, such as a colour. The style is applied after the text has been measured. */
 export interface StyledCell {
@@ -33,23 +34,9 @@ export function formatColumns(
             const styled = typeof cell === "object" ? cell.style(text) : text;
             return `${styled}${" ".repeat(columnWidth + COLUMN_GAP - text.length)}`;
         });
-        return wrap(row[lastColumnIndex] ?? "", lastWidth).map((line, lineIndex) =>
+        const [firstLine = "", ...otherLines] = wrapText(row[lastColumnIndex] ?? "", lastWidth);
+        return [firstLine, ...otherLines].map((line, lineIndex) =>
             `${lineIndex === 0 ? " ".repeat(indent) + leadingCells.join("") : " ".repeat(lastOffset)}${line}`.trimEnd(),
         );
     });
-}
-
-/** Wraps text at spaces. A word longer than `width` is not split. */
-function wrap(text: string, width: number): readonly string[] {
-    const lines: string[] = [];
-    let line = "";
-    for (const word of text.split(" ")) {
-        if (line !== "" && line.length + 1 + word.length > width) {
-            lines.push(line);
-            line = word;
-        } else {
-            line = line === "" ? word : `${line} ${word}`;
-        }
-    }
-    return [...lines, line];
 }

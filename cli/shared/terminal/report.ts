@@ -56,11 +56,3 @@ export function formatSize(bytes: number): string {
     for (; value >= 999.5 && unitIndex < units.length - 1; unitIndex += 1) value /= 1_000;
     return `${unitIndex === 0 ? value : value.toFixed(1)} ${units[unitIndex]}`;
 }
-
-/** Formats an age, such as "3 h". */
-export function formatAge(milliseconds: number): string {
-    const minutes = Math.max(0, Math.floor(milliseconds / 60_000));
-    if (minutes < 120) return `${minutes} min`;
-    const hours = Math.floor(minutes / 60);
-    return hours < 72 ? `${hours} h` : `${Math.floor(hours / 24)} d`;
-}

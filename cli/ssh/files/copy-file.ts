@@ -3,10 +3,11 @@
  * links. New content is first staged in memory or in a draft (a temporary file), so a failed transfer does no harm.
  */
 import { randomBytes } from "node:crypto";
+import { awaitAll } from "../../../workloads/ssh/lambda/concurrency";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FailureOptions } from "./failures";
 import { FileDamaged, FileFailed, type OpenFile, type CopySide } from "./side";
-import { CHUNK_BYTES, settleAll, transferBytes, type TransferOptions } from "./transfer";
+import { CHUNK_BYTES, transferBytes, type TransferOptions } from "./transfer";
 
 export interface CopyProgress {
     /** The total size of the source files listed so far. Both `found` and `copied` are in bytes. */
@@ -105,14 +106,14 @@ async function overwriteFromMemory({ input, target, options }: CopyJob, output: 
             .filter(({ bytes }) => bytes.length > 0)
             .map(({ bytes, position }) => output.write(bytes, position));
     // Append first: if the disk is full, truncating restores the original file.
-    await settleAll(writeChunks(appends)).catch(async (error: unknown) => {
+    await awaitAll(writeChunks(appends)).catch(async (error: unknown) => {
         await output.truncate(output.size).catch(() => {
             throw damagedFileError(error, target);
         });
         throw error;
     });
     try {
-        await settleAll([...writeChunks(overwrites), ...(size < output.size ? [output.truncate(size)] : [])]);
+        await awaitAll([...writeChunks(overwrites), ...(size < output.size ? [output.truncate(size)] : [])]);
         await output.sync();
     } catch (error) {
         throw damagedFileError(error, target);

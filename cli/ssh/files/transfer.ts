@@ -1,4 +1,5 @@
 /** Copies the bytes of one open file into another, several chunks concurrently. */
+import { awaitAll } from "../../../workloads/ssh/lambda/concurrency";
 import type { OpenFile } from "./side";
 
 export interface TransferOptions {
@@ -63,7 +64,10 @@ async function transferToEnd(
     }
 }
 
-/** Processes items until none is left or one fails. Waits for the running items before throwing. */
+/**
+ * Processes items until none is left or one fails. Waits for the running items before throwing. `p-limit` would need a
+ * promise in advance for each chunk of a file.
+ */
 export async function runConcurrently<Item>(
     concurrency: number,
     takeNext: () => Item | undefined,
@@ -78,11 +82,5 @@ export async function runConcurrently<Item>(
             throw error;
         }
     };
-    await settleAll(Array.from({ length: concurrency }, processItems));
-}
-
-/** Works like `Promise.all`, but waits for every promise before it throws, so that no write is still running. */
-export async function settleAll(work: readonly Promise<void>[]): Promise<void> {
-    for (const result of await Promise.allSettled(work))
-        if (result.status === "rejected") throw result.reason;
+    await awaitAll(Array.from({ length: concurrency }, processItems));
 }

@@ -1,4 +1,5 @@
 /** Expands `*` and `?` in the last part of a path on a remote machine, as scp does. */
+import { compileWildcards } from "../../../provider/shared/text/wildcards";
 import { invalidPathError } from "./copy-file";
 import type { CopySide } from "./side";
 
@@ -8,9 +9,12 @@ export async function expandWildcards(path: string, fileSystem: CopySide): Promi
     if (!/[*?[{]/.test(path) || (await fileSystem.stat(path)) !== undefined) return [path];
     const [, folder = "", pattern = "", trailingSlash = ""] = /^(.*\/)?([^/]+)(\/*)$/s.exec(path) ?? [];
     const names = (await fileSystem.stat(folder))?.kind === "folder" ? await fileSystem.list(folder) : [];
-    const matcher = compilePattern(pattern);
+    const matcher = compileWildcards(pattern);
+    // As in a shell, a wildcard does not match a leading dot.
+    const isMatch = (name: string) =>
+        matcher.test(name) && (pattern.startsWith(".") || !name.startsWith("."));
     const matches: string[] = [];
-    for (const name of names.filter((entry) => matcher.test(entry)).sort()) {
+    for (const name of names.filter(isMatch).sort()) {
         const match = fileSystem.join(folder, name);
         if (trailingSlash === "" || (await fileSystem.stat(match))?.kind === "folder") matches.push(match);
     }
@@ -18,13 +22,4 @@ export async function expandWildcards(path: string, fileSystem: CopySide): Promi
     const isSyntaxValid = !/[*?]/.test(folder) && !/[[{]/.test(path);
     const hint = isSyntaxValid ? "" : " Only * and ? are expanded, and only in the last part of a path.";
     throw invalidPathError(`Nothing matches ${path}.${hint}`);
-}
-
-/** Converts a pattern to a regular expression. As in a shell, wildcards match neither a leading dot nor a slash. */
-function compilePattern(pattern: string): RegExp {
-    const body = pattern.replaceAll(/\*+|[?\\^$.+()[\]{}|]/g, (token) => {
-        if (token.startsWith("*")) return "[^/]*";
-        return token === "?" ? "[^/]" : `\\${token}`;
-    });
-    return new RegExp(`^${pattern.startsWith(".") ? "" : "(?=[^.])"}${body}$`, "u");
 }

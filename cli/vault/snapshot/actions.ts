@@ -2,6 +2,7 @@
  * Implements the subcommands of `portcullis snapshot`, which manage Vault snapshots in S3. Each snapshot has a manifest
  * (a JSON file with its size, digest and Raft index) and a canary (a random value written to Vault before the save).
  */
+import { formatDuration } from "../../../provider/shared/duration";
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
 import { saveSnapshot, type SaveEvent } from "../../../provider/vault/snapshot/save";
 import {
@@ -13,7 +14,7 @@ import {
 import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
 import { findSnapshotToCheck, verifySnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
 import { createMetricsReporter } from "./metrics";
-import { formatAge, formatSize, type Reporter } from "../../shared/terminal/report";
+import { formatSize, type Reporter } from "../../shared/terminal/report";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
 import { runSnapshotAction, warnThrough, withStore } from "./run";
 import { readVaultLogin, readVaultNamespace, readVaultTarget, toSnapshotLocation } from "./settings";
@@ -63,7 +64,7 @@ export async function list(flags: BucketFlags): Promise<void> {
             const getAgeMs = (snapshot: StoredSnapshot): number => now - getSavedTime(snapshot);
             const formatDrill = (result?: string): string => (result ? `  drill: ${result}` : "");
             const formatLine = (snapshot: StoredSnapshot): string =>
-                `${snapshot.id}  ${formatSize(snapshot.size).padStart(9)}  ${formatAge(getAgeMs(snapshot))} ago${formatDrill(getDrillResult(snapshot))}\n`;
+                `${snapshot.id}  ${formatSize(snapshot.size).padStart(9)}  ${formatDuration(getAgeMs(snapshot))} ago${formatDrill(getDrillResult(snapshot))}\n`;
             const clusters = groupByCluster(good);
             const text = [
                 ...clusters.flatMap(({ newest, snapshots }) => [

@@ -1,7 +1,7 @@
 /**
  * Edits one profile's section in the text of `~/.aws/config`, and preserves every byte outside it. AWS tools parse this
  * file in different ways. Sections are written in a form that all tools accept, and an existing section is refused if
- * it is duplicated or if only some tools would read it.
+ * it is duplicated or if only some tools would read it. An INI library would rewrite the whole file.
  */
 import { fileNotWrittenError } from "../../shared/files/errors";
 

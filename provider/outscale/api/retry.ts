@@ -1,4 +1,7 @@
-/** Decides whether to retry a failed OUTSCALE API call, and how long to wait first. */
+/**
+ * Decides whether to retry a failed OUTSCALE API call, and how long to wait first. That depends on whether a change may
+ * have been sent, which no retry library knows.
+ */
 import type { CallKind } from "./calls";
 
 /** The defaults follow OUTSCALE's guidance: 3 retries after 1, 2 and 4 s, each with up to 3 s of jitter. */

@@ -1,4 +1,4 @@
-/** Computes the OSC4-HMAC-SHA256 signature of an OUTSCALE API request. */
+/** Computes the OSC4-HMAC-SHA256 signature of an OUTSCALE API request. AWS's signers only know the prefix AWS4. */
 import { createHash, createHmac } from "node:crypto";
 
 export interface SignatureInput {

@@ -1,6 +1,6 @@
 /**
  * Finds programs on PATH, but never in the current folder, which may be someone else's pull request. Windows looks
- * there first, and other systems do if PATH has an empty or relative entry.
+ * there first, and other systems do if PATH has an empty or relative entry. The library `which` does the same.
  */
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname, join, posix, win32 } from "node:path";

@@ -1,4 +1,4 @@
-/** Decides which hosts bypass the proxy: those listed in NO_PROXY, loopback addresses, and metadata services. */
+/** Decides which hosts bypass the proxy: those in NO_PROXY, loopback addresses and metadata services (ADR 34). */
 import { BlockList, isIP } from "node:net";
 
 /** The NO_PROXY entry that sends loopback connections through the proxy too. Chrome uses the same syntax. */

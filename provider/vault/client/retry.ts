@@ -1,4 +1,7 @@
-/** Decides whether and when to retry a failed call to a Vault server. */
+/**
+ * Decides whether and when to retry a failed call to a Vault server. That depends on whether a change may have been
+ * sent, which no retry library knows.
+ */
 import { isPermanentFailure, type TransportFailure, type TransportReason } from "../../shared/https/failure";
 import { reportsInvalidCertificate } from "./errors";
 

@@ -5,6 +5,7 @@ import { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
 import { Role } from "@pulumi/aws/iam/role";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { listen } from "../../../emulators/shared/listening";
 import { ENCRYPTED_VALUE, type ExportedResource } from "../../../provider/engine/exported-state";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
@@ -15,7 +16,6 @@ import { VaultCluster } from "../../../sdk/vault";
 import { enforcePolicies, findMoto, startMoto, type RunningMoto } from "../../../tools/services/aws/moto";
 import { CREDENTIALS } from "../../../tools/services/aws/moto-calls";
 import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
-import { marshallItem } from "../../../workloads/ssh/workers/dynamodb-attributes";
 import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { currentAuthority } from "../../support/pki/certificates";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -73,7 +73,7 @@ describe("the live status of components on AWS", function () {
     const putRecord = (component: string, record: object) =>
         call("dynamodb", "put_item", {
             TableName: output(`${component}-workers`, "name"),
-            Item: marshallItem(record),
+            Item: marshall(record, { removeUndefinedValues: true }),
         });
 
     async function assumeRole(RoleArn: string): Promise<Record<string, string>> {
@@ -159,7 +159,7 @@ describe("the live status of components on AWS", function () {
         assertFinding(tomorrow, "backup snapshot", "ok", new RegExp(snapshot));
         assertFinding(later, "backup snapshot", "attention", /a later run should have succeeded/);
         assertFinding(later, "backup restore", "ok");
-        assertFinding(nextWeek, "backup restore", "attention", /restored in a drill 8 d ago/);
+        assertFinding(nextWeek, "backup restore", "attention", /restored in a drill 8 days ago/);
         assert.equal(later.get("backup restore")?.at, passed.at);
 
         const { id: newer } = await putSnapshot(call, BUCKET, FOLDER, new Date(at.getTime() + 1_000));
@@ -171,7 +171,7 @@ describe("the live status of components on AWS", function () {
             await checkBackup(),
             "backup restore",
             "attention",
-            /failed 0 min ago\. The snapshot .* was restored/,
+            /failed \d+ seconds? ago\. The snapshot .* was restored/,
         );
         await putObject(
             `${newer}.snap.drill.json`,

@@ -3,7 +3,7 @@ import { chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Context } from "mocha";
-import { marshallItem } from "../../../workloads/ssh/workers/dynamodb-attributes";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { generateKeyPair, type KeyPair } from "../../../workloads/ssh/login/key-pair";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
 import type { KeyRecord, WorkerRecord } from "../../../workloads/ssh/workers/records";
@@ -84,7 +84,10 @@ export async function sshScene(hook: Context, count: number): Promise<SshScene> 
             return found;
         };
         const record = async (one: WorkerRecord | KeyRecord) => {
-            await dynamo("PutItem", { TableName: TABLE, Item: marshallItem(one) });
+            await dynamo("PutItem", {
+                TableName: TABLE,
+                Item: marshall(one, { removeUndefinedValues: true }),
+            });
         };
         const scene: SshScene = {
             fleet,

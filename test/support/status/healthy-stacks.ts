@@ -12,6 +12,7 @@ import { Mount } from "@pulumi/vault/mount";
 import { Provider } from "@pulumi/vault/provider";
 import { SecretBackendRole } from "@pulumi/vault/ssh/secretBackendRole";
 import { z } from "zod";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { connectHsm } from "../../../provider/cloudhsm/connect";
 import { quorumPolicy } from "../../../provider/cloudhsm/quorum-policy";
 import { Declarations } from "../../../provider/engine/declarations";
@@ -25,7 +26,6 @@ import { VaultAccess, VaultCluster, VaultPki } from "../../../sdk/vault";
 import { startMoto, type Moto } from "../../../tools/services/aws/moto";
 import { createInstance } from "../../../tools/services/aws/moto-calls";
 import { generateKeyPair } from "../../../workloads/ssh/login/key-pair";
-import { marshallItem } from "../../../workloads/ssh/workers/dynamodb-attributes";
 import { declareGroup, declareRole } from "../aws/lives/account";
 import { metadataOf } from "../aws/sign-in/saml-metadata";
 import { hsmCluster, PASSWORD } from "../cloudhsm/hsm-cluster";
@@ -145,7 +145,10 @@ export async function deployOnAws(program: Moto, defer: Defer): Promise<Service>
         ];
         const TableName = output(`${component}-workers`, "name");
         for (const record of records)
-            await call("dynamodb", "put_item", { TableName, Item: marshallItem(record) });
+            await call("dynamodb", "put_item", {
+                TableName,
+                Item: marshall(record, { removeUndefinedValues: true }),
+            });
     }
     return { resources, upstream: forward(moto.url) };
 }

@@ -1,4 +1,4 @@
-/** Encodes and signs OpenSSH user certificates. Source: OpenSSH's PROTOCOL.certkeys. */
+/** Encodes and signs OpenSSH user certificates, which ssh2 cannot. Source: OpenSSH's PROTOCOL.certkeys. */
 import { randomBytes } from "node:crypto";
 import { parseChildren } from "../../../provider/pki/x509/der";
 import { PortcullisError } from "../../../provider/shared/errors";

@@ -1,22 +1,4 @@
-/** Provides helpers to limit, await and split concurrent work. */
-
-/** Returns a function that runs at most `maxConcurrent` tasks at a time, in the order of the calls. */
-export function createLimiter(maxConcurrent: number): <T>(task: () => Promise<T>) => Promise<T> {
-    const queue: (() => void)[] = [];
-    let running = 0;
-    return async (task) => {
-        // A finished task hands its slot directly to the next in the queue, so a new call cannot jump ahead.
-        if (running >= maxConcurrent) await new Promise<void>((resolve) => queue.push(resolve));
-        else running += 1;
-        try {
-            return await task();
-        } finally {
-            const next = queue.shift();
-            if (next === undefined) running -= 1;
-            else next();
-        }
-    };
-}
+/** Provides helpers to await and split concurrent work. */
 
 /** Like Promise.all, but waits for every promise before it throws the first error, so no work is left running. */
 export async function awaitAll(promises: readonly Promise<unknown>[]): Promise<void> {

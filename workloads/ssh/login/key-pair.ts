@@ -1,4 +1,7 @@
-/** Generates SSH key pairs in OpenSSH's format, which node:crypto cannot export. */
+/**
+ * Generates SSH key pairs in OpenSSH's format, which node:crypto cannot export. ssh2 cannot read a few in a thousand of
+ * the Ed25519 keys that it generates itself.
+ */
 import { generateKeyPair as generate, randomBytes, type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
 import { encodeStrings, encodeUint32 } from "../../../provider/ssh/wire";

@@ -1,8 +1,9 @@
 /** Loads and updates the state of the Lambda function that rotates SSH keys: keys, machines (workers), records. */
 import { isDeepStrictEqual } from "node:util";
+import pLimit from "p-limit";
 import type { KeyRecord, WorkerRecord } from "../workers/records";
 import type { Records } from "../workers/registry";
-import { awaitAll, createLimiter } from "../lambda/concurrency";
+import { awaitAll } from "../lambda/concurrency";
 import { WORKER_STARTUP_MS } from "../workers/instance-events";
 import { planKeys, type KeyPlan } from "./keys";
 import { buildMetricsEntry } from "./metrics";
@@ -85,7 +86,7 @@ export async function loadContext(
         running: machines.filter(({ state }) => state === "running"),
         keys,
         workers: new Map(records.workers.map((worker) => [worker.id, worker])),
-        limit: createLimiter(MAX_CONCURRENCY),
+        limit: pLimit(MAX_CONCURRENCY),
     };
 }
 

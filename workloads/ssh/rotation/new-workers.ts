@@ -2,9 +2,10 @@
  * Installs the SSH key on workers (the EC2 instances that accept the key) as they start, and deletes the records of
  * terminated workers. Runs in the rotation's Lambda function (docs/adr/0039).
  */
+import pLimit from "p-limit";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { Records } from "../workers/registry";
-import { awaitAll, createLimiter } from "../lambda/concurrency";
+import { awaitAll } from "../lambda/concurrency";
 import { loadAndRecordContext, loadContext, getKeyRecord, type RotationContext } from "./context";
 import { WORKER_STARTUP_MS, type InstanceChange } from "../workers/instance-events";
 import { isKeyExpired } from "./keys";
@@ -79,7 +80,7 @@ async function deleteWorkerRecords(
     { workers }: Records,
     ids: ReadonlySet<string>,
 ): Promise<void> {
-    const limit = createLimiter(MAX_CONCURRENT_DELETES);
+    const limit = pLimit(MAX_CONCURRENT_DELETES);
     const deleteRecord = async (worker: string): Promise<void> => {
         await deps.registry.remove(worker);
         deps.log({ event: "worker-gone", worker });

@@ -1,6 +1,7 @@
 /** Runs an SSM command on many EC2 machines (workers) concurrently, and reports each result as it arrives. */
+import pLimit from "p-limit";
 import { isOutputTruncated, parseCommandResult, type CommandResult } from "./command-result";
-import { awaitAll, createLimiter, splitInHalf } from "../lambda/concurrency";
+import { awaitAll, splitInHalf } from "../lambda/concurrency";
 import type {
     CommandInvocation,
     CommandRequest,
@@ -60,7 +61,7 @@ async function runBatch(
     }
     // SSM delivers in waves, so an unresponsive worker blocks later ones. Retry the blocked workers individually.
     const undeliveredIds = await pollCommand(lambdaRun, response, ids, onResult);
-    const limit = createLimiter(MAX_CONCURRENT_RETRIES);
+    const limit = pLimit(MAX_CONCURRENT_RETRIES);
     const retryIndividually = (id: string): Promise<void> =>
         lambdaRun.deps.now().getTime() + MAX_POLL_MS < lambdaRun.deadline.getTime()
             ? runBatch(lambdaRun, [id], request, onResult)

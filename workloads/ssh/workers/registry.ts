@@ -1,6 +1,6 @@
 /** Reads and writes the registry: a DynamoDB table of SSH keys and of the machines ("workers") that get them. */
+import { marshall, unmarshall } from "@aws-sdk/util-dynamodb";
 import { z } from "zod";
-import { marshallItem, unmarshallItem } from "./dynamodb-attributes";
 import { buildAwsClientOptions } from "../lambda/client-options";
 import { CERTIFIED_KEY_TYPES, type FleetRecord, type KeyRecord, type WorkerRecord } from "./records";
 
@@ -81,16 +81,17 @@ export async function openRegistry(tableName: string, region?: string): Promise<
     const sdk = await import("@aws-sdk/client-dynamodb");
     const client = new sdk.DynamoDBClient(buildAwsClientOptions(region));
     const put = async (item: object): Promise<void> => {
-        await client.send(new sdk.PutItemCommand({ TableName: tableName, Item: marshallItem(item) }));
+        const Item = marshall(item, { removeUndefinedValues: true });
+        await client.send(new sdk.PutItemCommand({ TableName: tableName, Item }));
     };
     const remove = async (id: string): Promise<void> => {
-        await client.send(new sdk.DeleteItemCommand({ TableName: tableName, Key: marshallItem({ id }) }));
+        await client.send(new sdk.DeleteItemCommand({ TableName: tableName, Key: { id: { S: id } } }));
     };
     return {
         async list() {
             const items: unknown[] = [];
             const pages = sdk.paginateScan({ client }, { TableName: tableName, ConsistentRead: true });
-            for await (const { Items = [] } of pages) items.push(...Items.map(unmarshallItem));
+            for await (const { Items = [] } of pages) items.push(...Items.map((item) => unmarshall(item)));
             return parseRecords(items);
         },
         put,

@@ -3,6 +3,7 @@
  * that describes the archive and is written after it. A drill (test restore) adds a third, its receipt.
  */
 import { buffer } from "node:stream/consumers";
+import pLimit from "p-limit";
 import type { ObjectStore, StoredObject } from "../../../provider/shared/bucket/store";
 import { readNodes } from "../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
@@ -73,15 +74,14 @@ export async function listSnapshots(store: ObjectStore, location: SnapshotLocati
             snapshot.nodes ??
             (await buffer(store.get(snapshot.key, ARCHIVE_START_BYTES)).then(readNodes, () => undefined)),
     });
-    const catalogue = buildCatalogue(await mapInBatches(listed, read), location);
-    return { ...catalogue, good: await mapInBatches(catalogue.good, addNodes) };
+    const catalogue = buildCatalogue(await readAll(listed, read), location);
+    return { ...catalogue, good: await readAll(catalogue.good, addNodes) };
 }
 
-async function mapInBatches<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
-    const results: R[] = [];
-    for (let start = 0; start < items.length; start += PARALLEL_READS)
-        results.push(...(await Promise.all(items.slice(start, start + PARALLEL_READS).map(read))));
-    return results;
+/** After a failure, starts no further read. */
+function readAll<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
+    const limit = pLimit(PARALLEL_READS);
+    return limit.map(items, read).finally(limit.clearQueue);
 }
 
 /** Classifies a complete listing. Objects that are not the folder's snapshots, manifests or receipts are ignored. */

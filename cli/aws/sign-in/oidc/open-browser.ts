@@ -1,4 +1,7 @@
-/** Opens a URL in the user's browser, with the commands in `BROWSER` or else the platform's default opener. */
+/**
+ * Opens a URL in the user's browser, with the commands in `BROWSER` or else the platform's default opener. Unlike the
+ * library `open`, it starts no program from the current folder.
+ */
 import { spawn } from "node:child_process";
 import { resolveProgram } from "../../../../provider/shared/files/find-program";
 

@@ -1,5 +1,6 @@
 /** Checks the age of a VaultBackup's newest snapshot, copy and drill (test restore) against their schedules. */
 import { z } from "zod";
+import { formatDuration } from "../../../../provider/shared/duration";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 import { PortcullisError } from "../../../../provider/shared/errors";
@@ -17,7 +18,6 @@ import {
 } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { containerSchema, readJobSetting } from "../../../../workloads/vault/snapshot-jobs/job-settings";
 import { requireNoNewerDamage } from "../../../../workloads/vault/snapshot-jobs/verify";
-import { formatAge } from "../../../shared/terminal/report";
 import { withStore } from "../../../vault/snapshot/run";
 import { connectToAws } from "../aws/api";
 import { listComponents, parseAll } from "../deployed";
@@ -143,7 +143,7 @@ function checkNewest({ saveJob }: Jobs, { cluster, notice }: CurrentCluster, now
         return { state: "attention", text: "The bucket has no snapshot of this backup.", remedy };
     const savedAt = getSavedTime(cluster.newest);
     const ageMs = now.getTime() - savedAt;
-    const saved = `The newest snapshot, ${cluster.newest.id}, was saved ${formatAge(ageMs)} ago.`;
+    const saved = `The newest snapshot, ${cluster.newest.id}, was saved ${formatDuration(ageMs)} ago.`;
     const text = notice === undefined ? saved : `${saved} ${notice}`;
     const at = new Date(savedAt).toISOString();
     if (ageMs <= saveJob.maxAgeMs) return { state: "ok", text, at };
@@ -156,7 +156,7 @@ function checkCopy({ saveJob, copyJob }: Jobs, { cluster }: CurrentCluster, now:
     if (cluster === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
     const savedAt = getSavedTime(cluster.newest);
     const ageMs = now.getTime() - savedAt;
-    const text = `The newest snapshot in the copy, ${cluster.newest.id}, was saved ${formatAge(ageMs)} ago.`;
+    const text = `The newest snapshot in the copy, ${cluster.newest.id}, was saved ${formatDuration(ageMs)} ago.`;
     const at = new Date(savedAt).toISOString();
     if (ageMs <= saveJob.maxAgeMs + (copyJob?.maxAgeMs ?? 0)) return { state: "ok", text, at };
     return {
@@ -193,13 +193,13 @@ function checkDrills(
     const getAgeMs = (time: string): number => now.getTime() - Date.parse(time);
     const passed = drills.find(({ result }) => result === "passed");
     const restored = passed && {
-        text: `The snapshot ${passed.id} was restored in a drill ${formatAge(getAgeMs(passed.at))} ago.`,
+        text: `The snapshot ${passed.id} was restored in a drill ${formatDuration(getAgeMs(passed.at))} ago.`,
         at: passed.at,
     };
     if (newest !== passed || restored === undefined) {
         const failure =
             newest.result === "failed"
-                ? `The drill of ${newest.id} failed ${formatAge(getAgeMs(newest.at))} ago.`
+                ? `The drill of ${newest.id} failed ${formatDuration(getAgeMs(newest.at))} ago.`
                 : `The receipt of the drill of ${newest.id} is damaged, or was written by a newer release.`;
         return { state: "attention", ...restored, text: `${failure} ${restored?.text ?? ""}`, remedy };
     }

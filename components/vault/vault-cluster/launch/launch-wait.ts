@@ -1,6 +1,7 @@
 /** Waits until a group has launched enough nodes. Auto Scaling repeats failed launches, so only time ends the wait. */
+import { formatDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { formatWait, pollGroup, START_TIMEOUT_MS, type WaitOptions } from "./poll";
+import { pollGroup, START_TIMEOUT_MS, type WaitOptions } from "./poll";
 
 /** How often the wait asks for Auto Scaling's reason, to show it before the time is up. */
 const EXPLAIN_INTERVAL_MS = 60_000;
@@ -29,7 +30,7 @@ export async function waitForLaunch(options: LaunchWaitOptions): Promise<void> {
             const groupFlags = `--region ${region} --auto-scaling-group-name ${clusterName}`;
             throw new PortcullisError({
                 code: "ServiceError",
-                problem: `${status}, and no further node started in ${formatWait(timeoutMs)}. ${reason}`,
+                problem: `${status}, and no further node started in ${formatDuration(timeoutMs)}. ${reason}`,
                 remedy: [
                     "  Remove the cause, and run `pulumi up` again. The group stays, and keeps trying. To see its attempts:",
                     `    aws autoscaling describe-scaling-activities ${groupFlags}`,

@@ -32,7 +32,3 @@ export async function* pollGroup<T>(
         await sleep(pauseMs);
     }
 }
-
-export function formatWait(ms: number): string {
-    return ms < 120_000 ? `${ms / 1_000} seconds` : `${Math.round(ms / 60_000)} minutes`;
-}

@@ -1,6 +1,7 @@
 /** Waits until an instance refresh has replaced every outdated Vault node, or has stopped making progress. */
+import { formatDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
-import { formatWait, pollGroup, START_TIMEOUT_MS, type WaitOptions } from "../launch/poll";
+import { pollGroup, START_TIMEOUT_MS, type WaitOptions } from "../launch/poll";
 import { locatePage } from "../../../../provider/shared/manual";
 import type { ObservedCluster } from "./rollout";
 
@@ -39,7 +40,7 @@ function upgradeStalledError(
     timeoutMs: number,
     reason: string | undefined,
 ): PortcullisError {
-    const duration = formatWait(timeoutMs);
+    const duration = formatDuration(timeoutMs);
     const stall = hasStarted
         ? `new nodes started, but no old node has left for ${duration}`
         : `no new node started in ${duration}`;

@@ -1,4 +1,4 @@
-/** Decodes the subset of Protocol Buffers that is needed to inspect a Vault snapshot. */
+/** Decodes the few Protocol Buffers of a Vault snapshot, in less code than a schema for `protobufjs` would take. */
 
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;

@@ -1,5 +1,6 @@
 /** Tests that the SSH commands fail if they get no key or cannot log in, and then do no work. */
 import { expect, test } from "@jest/globals";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { openCluster, type Cluster } from "../../../../cli/ssh/access/cluster";
 import { runExec } from "../../../../cli/ssh/exec/exec";
 import { runCopy } from "../../../../cli/ssh/files/copy";
@@ -9,7 +10,6 @@ import { runWith } from "../../../../cli/ssh/with/with";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { HostKeyRefused } from "../../../../workloads/ssh/login/login-failed";
 import { serializeRotatedKey } from "../../../../workloads/ssh/login/rotated-key";
-import { marshallItem } from "../../../../workloads/ssh/workers/dynamodb-attributes";
 import { ACCESS_DENIED, useFakeAws, type AwsReply } from "../aws/fake-aws";
 import { captureCommand } from "../shared/fake-processes";
 
@@ -74,7 +74,9 @@ async function serveTable(table: AwsReply): Promise<void> {
 }
 
 const WORKER = { id: "i-1", status: "quarantined", since: "2026-01-01T00:00:00Z", seen: {} } as const;
-const TWO_WORKERS = { body: JSON.stringify({ Items: [WORKER, { ...WORKER, id: "i-2" }].map(marshallItem) }) };
+const TWO_WORKERS = {
+    body: JSON.stringify({ Items: [WORKER, { ...WORKER, id: "i-2" }].map((item) => marshall(item)) }),
+};
 
 test("does not mistake an unreadable table for an empty fleet", async () => {
     await serveTable(ACCESS_DENIED);

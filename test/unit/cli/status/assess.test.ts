@@ -271,7 +271,7 @@ describe("the screen", () => {
         const text = formatReport(report);
         expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
         expect(text).toMatch(
-            /^ {2}in 1 hour +2027-01-01 account: the certificate of the client "client-0"$/m,
+            /^ {2}in 60 minutes +2027-01-01 account: the certificate of the client "client-0"$/m,
         );
         expect(new Set(text.match(/"client-\d+"/g)).size).toBe(30 * 24 + 1);
         expect(text).toMatch(/and 28\d more like it, 2027-01-31 to /);

@@ -1,10 +1,10 @@
 /** Tests what `status --live` makes of AWS's answers about roles, policies, keys and workers. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { checkLive } from "../../../../cli/status/live/check-live";
 import { ENCRYPTED_VALUE, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { computeSshFingerprint } from "../../../../provider/ssh/public-key";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
-import { marshallItem } from "../../../../workloads/ssh/workers/dynamodb-attributes";
 import { ACCESS_DENIED, toXmlError, toXmlReply, useFakeAws, type AwsReply } from "../aws/fake-aws";
 
 /** By action, or by the end of Lambda's path. A text is the content of an XML answer, and a list has its pages. */
@@ -299,7 +299,7 @@ describe("the SSH components", () => {
     ])("have workers that are %s: %s", async (state, phrase, replies, fleet = {}) => {
         const table = declare("aws:dynamodb/table:Table", { name: "workers" }, parent);
         const healthy = {
-            Scan: toJson({ Items: [...records, fleet].map(marshallItem) }),
+            Scan: toJson({ Items: [...records, fleet].map((item) => marshall(item)) }),
             DescribeSecret: toJson(SECRET),
             DescribeInstances: listInstances("i-1"),
         };

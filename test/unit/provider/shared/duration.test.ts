@@ -1,7 +1,7 @@
 /** Durations as users write them. */
 import { expect, test } from "@jest/globals";
 import fc from "fast-check";
-import { tryParseDuration, parseDuration } from "../../../../provider/shared/duration";
+import { formatDuration, tryParseDuration, parseDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
 
 test.each([
@@ -58,4 +58,16 @@ test("every whole number of a unit parses to that many", () => {
             },
         ),
     );
+});
+
+test.each([
+    [-5, "0 seconds"],
+    [1_999, "1 second"],
+    [119_999, "119 seconds"],
+    [119 * 60_000, "119 minutes"],
+    [120 * 60_000, "2 hours"],
+    [48 * 3_600_000 - 1, "47 hours"],
+    [71 * 3_600_000, "2 days"],
+])("%d ms are worded as %s", (ms, text) => {
+    expect(formatDuration(ms)).toBe(text);
 });

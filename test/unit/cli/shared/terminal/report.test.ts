@@ -1,7 +1,7 @@
 /** What the snapshot commands tell: a line that moves on a terminal, JSON lines elsewhere. */
 import { expect, test } from "@jest/globals";
 import { invalidSettingError } from "../../../../../provider/vault/snapshot/errors";
-import { formatAge, createReporter, formatSize } from "../../../../../cli/shared/terminal/report";
+import { createReporter, formatSize } from "../../../../../cli/shared/terminal/report";
 
 function record(isTTY: boolean) {
     let written = "";
@@ -60,15 +60,4 @@ test.each([
     [5e15, "5000.0 TB"],
 ])("%d bytes are %s", (bytes, text) => {
     expect(formatSize(bytes)).toBe(text);
-});
-
-test.each([
-    [-5, "0 min"],
-    [59_999, "0 min"],
-    [119 * 60_000, "119 min"],
-    [120 * 60_000, "2 h"],
-    [71 * 3_600_000, "71 h"],
-    [72 * 3_600_000, "3 d"],
-])("%d ms ago is %s", (ms, text) => {
-    expect(formatAge(ms)).toBe(text);
 });

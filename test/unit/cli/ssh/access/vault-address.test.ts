@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
+import { marshall } from "@aws-sdk/util-dynamodb";
 import { openVaultSigner } from "../../../../../cli/ssh/access/vault-signer";
-import { marshallItem } from "../../../../../workloads/ssh/workers/dynamodb-attributes";
 import { buildSignPath } from "../../../../../workloads/ssh/certificates/vault-signer";
 import { useTemporaryFolders } from "../../../cleanup";
 import { refuse, useScriptedServer } from "../../../provider/vault/scripted-server";
@@ -21,7 +21,7 @@ test("an http:// address beyond loopback is refused", async () => {
 test("a token that no authority accepts gives no key", async () => {
     const authority = { id: "SHA256:a", publicKey: "key", versionId: "2026/SHA256:a", since: "2026-01-01" };
     server.answer({
-        Scan: { Items: [marshallItem(authority)] },
+        Scan: { Items: [marshall(authority)] },
         [`POST ${buildSignPath("ssh", "2026")}`]: refuse(403),
     });
     const VAULT_CACERT = join(createFolder(), "ca.pem");
@@ -37,7 +37,7 @@ test("a token that no authority accepts gives no key", async () => {
 test("an http:// address is asked to sign after the opt-in", async () => {
     const authority = { id: "SHA256:a", publicKey: "key", versionId: "2026/SHA256:a", since: "2026-01-01" };
     const sign = `POST ${buildSignPath("ssh", "2026")}`;
-    server.answer({ Scan: { Items: [marshallItem(authority)] }, [sign]: refuse(403) });
+    server.answer({ Scan: { Items: [marshall(authority)] }, [sign]: refuse(403) });
     const environment = { VAULT_ADDR: server.exposedAddress, VAULT_TOKEN: "token" };
     await expect(openVaultSigner(SIGNER, environment, { allowPlainHttp: true }).read()).rejects.toThrow(
         "HTTP 403",
