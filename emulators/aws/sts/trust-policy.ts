@@ -1,5 +1,6 @@
 /** Evaluates an IAM role's trust policy for a federated caller. Unsupported conditions fail closed. */
 import { z } from "zod";
+import { tryParseJson } from "../../../provider/shared/json";
 
 const stringsSchema = z.union([z.string(), z.array(z.string()).min(1)]).transform((value) => [value].flat());
 
@@ -40,7 +41,7 @@ export interface Verdict {
 
 /** Parses a trust policy from an object or a JSON string. Throws if the policy is malformed. */
 export function parseTrustPolicy(policy: unknown): TrustPolicy {
-    const parsed = policySchema.safeParse(typeof policy === "string" ? JSON.parse(policy) : policy);
+    const parsed = policySchema.safeParse(typeof policy === "string" ? tryParseJson(policy) : policy);
     if (parsed.success) return parsed.data;
     throw new Error(`The trust policy is malformed: ${z.prettifyError(parsed.error)}`);
 }

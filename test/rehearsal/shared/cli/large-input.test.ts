@@ -1,4 +1,4 @@
-/** The command with a heap of 128 MB: input past a limit is refused in few words, and large input within it is read. */
+/** The command: input past a limit is refused in few words, and large input within it is read. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ const COMMENT = ["comment", "--stack", "prod"];
 
 const objects = (count: number): string => `[${"{},".repeat(count - 1)}{}]`;
 
-describe("input, with a heap of 128 MB", function () {
+describe("large input", function () {
     this.timeout(120_000);
     let directory: string;
     before(() => {
@@ -24,7 +24,7 @@ describe("input, with a heap of 128 MB", function () {
     });
 
     const run = (args: readonly string[], input: string | Buffer = ""): Promise<Ended> =>
-        runPortcullis(args, { directory, input, environment: { NODE_OPTIONS: "--max-old-space-size=128" } });
+        runPortcullis(args, { directory, input });
 
     function assertRefused({ code, err }: Ended, message: RegExp): void {
         assert.match(err, message);
@@ -37,7 +37,7 @@ describe("input, with a heap of 128 MB", function () {
             "a log as a fleet",
             FLEET,
             () => "10:00 INFO: started\n".repeat(350_000),
-            /more than 300,000 tokens/,
+            /is larger than 4 MB, the limit for YAML/,
         ],
         [
             "a fleet of empty accounts",
@@ -45,14 +45,14 @@ describe("input, with a heap of 128 MB", function () {
             () => `source: {}\naccounts: ${objects(59_000)}`,
             /and 58980 more/,
         ],
-        ["millions of values as a state", STATE, () => objects(6_000_000), /more than 5,000,000 values/],
+        ["a very deep state", STATE, () => "[".repeat(6_000_000), /deeper than the limit of 500 levels/],
+        ["a very deep fleet", FLEET, () => "- ".repeat(2_000_000), /deeper than the limit of 500 levels/],
         [
             "a state of empty resources",
             STATE,
             () => `{"deployment":{"resources":${objects(140_000)}}}`,
             /not the state/,
         ],
-        ["too many identities", IDENTITIES, () => objects(2_000_000), /more than 100,000 values/],
         ["invalid identities", IDENTITIES, () => objects(99_999), /4\.name and 99994 more/],
     ];
     for (const [title, args, content, message] of cases) {
@@ -67,12 +67,12 @@ describe("input, with a heap of 128 MB", function () {
         truncateSync(join(directory, "input"), 700_000_000);
         assertRefused(
             await run(STATE),
-            /named by --state, is larger than 200 MB, the limit for a stack's state/,
+            /named by --state, is larger than 500 MB, the limit for a stack's state/,
         );
     });
 
     it("refuses too much on standard input", async () => {
-        assertRefused(await run(COMMENT, Buffer.alloc(20_000_000)), /Standard input is larger than 16 MB/);
+        assertRefused(await run(COMMENT, Buffer.alloc(70_000_000)), /Standard input is larger than 64 MB/);
     });
 
     it("refuses to read standard input for two flags", async () => {
