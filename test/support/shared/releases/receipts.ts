@@ -6,6 +6,7 @@ import { buildManifest } from "../../vault/snapshot/manifests";
 import { manifestKey, parseSnapshotId, snapshotKey } from "../../../../provider/vault/snapshot/names";
 import { writeReceipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
 import { writeRecording, type Release } from "./releases";
+import { inChunks } from "../../vault/snapshot/snapshot-archives";
 
 const LOCATION = { prefix: "vault/", cluster: "main" };
 export const PASSED_DRILL = { snapshot: "20260615T120000Z-4711", at: "2026-06-15T13:00:00.000Z" };
@@ -58,7 +59,7 @@ function createTextStore(objects: Record<string, string>): ObjectStore {
                     .map(([key, text]) => ({ key, size: text.length, lastModified: new Date(0) })),
             ),
         upload: refuse,
-        get: refuse,
+        get: (key) => inChunks(Buffer.from(objects[key] ?? "")),
         delete: refuse,
         close: () => undefined,
     };

@@ -11,7 +11,17 @@ const toSnapshots = (ids: string, written: Record<string, string> = {}): StoredS
     ids.split("").map((id) => {
         const times = { savedAt: toTime(id), lastModified: toTime(written[id] ?? id) };
         const manifest = buildManifest("main", times.savedAt, 1);
-        return { id, key: id, index: 1, size: 1, ...times, manifest, drill: undefined, isRewritten: false };
+        return {
+            id,
+            key: id,
+            index: 1,
+            size: 1,
+            ...times,
+            manifest,
+            nodes: [],
+            drill: undefined,
+            isRewritten: false,
+        };
     });
 
 test.each([
