@@ -8,7 +8,7 @@ export interface ReadinessArgs {
     /**
      * Whether a deployment waits until the certificates are issued, and a running controller has given the Gateway an
      * address. With false, the controller is not asked. Default: its refusal fails the update, and what may be deployed
-     * later, such as the controller itself, gets a warning.
+     * later, such as the controller itself, gets a warning, unless the Gateway replaces another.
      */
     waitForReady?: boolean;
     /** How long the deployment waits for each object, from "1s" to "1d". Default: "10m". */

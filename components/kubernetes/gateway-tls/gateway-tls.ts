@@ -15,7 +15,7 @@ import {
     type CertificateContext,
     type DeclaredCertificate,
 } from "./certificate-resources";
-import { findKeptKeyWarnings } from "./checks/certificate-changes";
+import { checkAssumedLimits, findKeptKeyWarnings } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
 import { checkRedirectChange } from "./checks/redirects";
 import { reviewAnnotatedSecrets, reviewServedHosts } from "./checks/served-hosts";
@@ -128,7 +128,7 @@ function validateAndPlan(
             reviewAnnotatedSecrets(children, plan, isRendering || (await isUpserting(component))),
             reviewServedHosts(children, plan, isRendering ? false : args.waitForReady),
         ];
-        await refuse(reviews.flatMap(({ failures }) => failures));
+        await refuse([...reviews.flatMap(({ failures }) => failures), ...checkAssumedLimits(children, plan)]);
         const warnings = [
             ...plan.warnings,
             ...findKeptKeyWarnings(children, plan),

@@ -2,6 +2,7 @@
 import type { KubernetesObject } from "../api/object";
 import { buildAlertsManifest } from "./alerts";
 import { resolveCertificate, listMonitoredCertificates, type Certificate } from "./certificates";
+import { listRequests, type CertificateRequest } from "./checks/certificate-requests";
 import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findNameWarnings } from "./checks/name-warnings";
@@ -23,6 +24,7 @@ export interface GatewayPlan {
     readonly certificates: Readonly<Record<string, KubernetesObject>>;
     /** What `certificates` is built from. `findKeyToKeep` may replace a key that is only assumed. */
     readonly certificateSettings: readonly Certificate[];
+    readonly requests: readonly CertificateRequest[];
     readonly routes: Readonly<Record<string, KubernetesObject>>;
     /** The HTTPRoutes that redirect HTTP to HTTPS. */
     readonly redirects: readonly KubernetesObject[];
@@ -34,7 +36,8 @@ export interface GatewayPlan {
 
 export function planGateway(name: string, args: KnownSettings): GatewayPlan {
     const { namespace, issuer, annotations, routes } = args;
-    const { gatewayName, listeners, declared: argsBySecret } = assignSecrets(name, args);
+    const secrets = assignSecrets(name, args);
+    const { gatewayName, listeners, declared: argsBySecret } = secrets;
     const certificates = Object.entries(argsBySecret).map(([secretName, certificateArgs]) =>
         resolveCertificate(secretName, certificateArgs, issuer, listeners),
     );
@@ -64,6 +67,7 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
             ]),
         ),
         certificateSettings: certificates,
+        requests: listRequests(args, secrets),
         routes: Object.fromEntries(
             Object.entries(routes).map(([route, routeArgs]) => [
                 route,
@@ -78,7 +82,7 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         })),
         warnings: [
             ...findNameWarnings(gatewayName, listeners),
-            ...findCertificateWarnings(args, { gatewayName, listeners, declared: argsBySecret }),
+            ...findCertificateWarnings(args, secrets),
             ...findRedirectWarnings(args),
         ],
     };

@@ -1,5 +1,7 @@
-/** Compares the planned keys of a Gateway's certificates with the deployed ones (docs/adr/0062). */
+/** Compares the planned requests of a Gateway's certificates with the deployed ones (docs/adr/0062). */
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import type { CheckFailure } from "../../../../provider/engine/resource";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { describeIssuer } from "../../api/issuer";
 import { formatKey, type KeySpec } from "../../api/private-keys";
@@ -7,6 +9,7 @@ import { WAIT_FOR } from "../../readiness";
 import type { Certificate } from "../certificates";
 import type { GatewayPlan } from "../plan";
 import { gatewaySchema } from "../secret-moves";
+import { REQUEST_CHECKS } from "./certificate-requests";
 
 type Deployed = readonly Pick<DeployedChild, "outputs">[];
 
@@ -15,6 +18,8 @@ const certificateSchema = z.object({
     metadata: gatewaySchema.shape.metadata,
     spec: z.object({
         issuerRef: z.object({ kind: z.string(), name: z.string() }),
+        commonName: z.string().optional(),
+        dnsNames: z.array(z.string()).optional(),
         privateKey: z.object({ algorithm: z.string(), size: z.number().optional() }),
     }),
     status: z
@@ -58,4 +63,31 @@ export function findKeptKeyWarnings(deployed: Deployed, plan: GatewayPlan): read
         return `Certificates of the ${describeIssuer(certificate.issuer)} keep their ${formatKey(key)} keys, although a Vault role only signs RSA keys by default. Set the issuer's limits.keyType to the role's key_type, which is VaultPki's leafKeyType.`;
     });
     return [...new Set(warnings)];
+}
+
+/** Refuses a change to an issued certificate that the role probably rejects: its secret would serve on until it expires. */
+export function checkAssumedLimits(deployed: Deployed, plan: GatewayPlan): readonly CheckFailure[] {
+    return plan.certificateSettings.flatMap((certificate) => {
+        const { secretName, issuer, commonName, dnsNames } = certificate;
+        const last = listCertificates(deployed).find(({ metadata }) => metadata.name === secretName);
+        if (last === undefined || wasNeverIssued(last)) return [];
+        const { algorithm } = findKeyToKeep(deployed, certificate) ?? certificate.key;
+        const { issuerRef, privateKey } = last.spec;
+        const before = [
+            issuerRef.kind,
+            issuerRef.name,
+            privateKey.algorithm,
+            last.spec.commonName,
+            last.spec.dnsNames,
+        ];
+        if (isDeepStrictEqual(before, [issuer.kind, issuer.name, algorithm, commonName, dnsNames])) return [];
+        return plan.requests
+            .filter((request) => request.secretName === secretName)
+            .flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? []))
+            .filter(({ isAssumed }) => isAssumed)
+            .map(({ property, reason }) => ({
+                property,
+                reason: `The certificate in "${secretName}" would expire if Vault rejects this change. ${reason}`,
+            }));
+    });
 }

@@ -37,6 +37,8 @@ export interface Problem {
     readonly reason: string;
     /** Whether the issuer is known to reject the request. Any other problem is a warning. */
     readonly isFatal: boolean;
+    /** Whether the problem rests on a default of Vault's roles, which the issuer's `limits` can confirm or correct. */
+    readonly isAssumed?: true;
 }
 
 type RequestCheck = (request: CertificateRequest) => Problem | undefined;
@@ -82,14 +84,14 @@ const checkKey: RequestCheck = ({ issuer, readKey, paths }) => {
     const expected = getDefaultKey(issuer).algorithm;
     if (!isKeyTypeAssumed(issuer) || key.algorithm === expected) return undefined;
     const reason = `The key is ${formatKey(key)}, but the role of the ${describeIssuer(issuer)} may only sign ${expected} keys. Set the issuer's limits.keyType to the role's key_type.`;
-    return { property: paths.key, reason, isFatal: false };
+    return { property: paths.key, reason, isFatal: false, isAssumed: true };
 };
 
 const checkMissingCommonName: RequestCheck = ({ secretName, issuer, readCommonName, paths }) => {
     const isFatal = issuer.limits?.requireCommonName === true;
     if (!(isFatal || needsCommonName(issuer)) || (readCommonName() ?? "") !== "") return undefined;
     const reason = `The certificate in "${secretName}" would have no common name, which the ${describeIssuer(issuer)} ${isFatal ? "requires" : "probably requires"}. Declare it in \`certificates\`, with a commonName of at most ${MAX_COMMON_NAME_BYTES} bytes in the issuer's domains. If the role has require_cn=false, set limits.requireCommonName: false.`;
-    return { property: paths.issuer, reason, isFatal };
+    return { property: paths.issuer, reason, isFatal, isAssumed: true };
 };
 
 /** A common name that is one of the DNS names is checked with them, and one that is too long is refused already. */
@@ -117,7 +119,7 @@ const checkAssumedBareDomains: RequestCheck = ({ issuer, readDnsNames, readCommo
     );
     if (name === undefined) return undefined;
     const reason = `By default, a Vault role does not sign the bare domain "${name}". Set limits.allowBareDomains to the role's allow_bare_domains.`;
-    return { property: paths.issuer, reason, isFatal: false };
+    return { property: paths.issuer, reason, isFatal: false, isAssumed: true };
 };
 
 export const REQUEST_CHECKS = [

@@ -115,7 +115,7 @@ async function requireAccepted(
             liveMetadataSchema.safeParse(outputs.metadata).data?.uid !== gateway.version?.uid,
     );
     const policy = {
-        isStrict: args.waitForReady === true && hasPredecessor,
+        isStrict: hasPredecessor,
         isPatient: args.waitForReady === true,
         isChanged: [gateway, ...routes].some(({ isChanged }) => isChanged),
         timeoutMs: getReadyTimeoutMs(args),

@@ -50,6 +50,7 @@ test("the least: one listener, with its own certificate", () => {
             },
         },
         certificates: { "platform-shop-tls": expect.objectContaining({ kind: "Certificate" }) },
+        requests: [expect.objectContaining({ secretName: "platform-shop-tls" })],
         certificateSettings: [expect.objectContaining({ dnsNames: ["shop.priv.example.org"] })],
         routes: {},
         redirects: [],

@@ -149,6 +149,26 @@ describe("a deployment", () => {
         expect(stated.warnings).toEqual([]);
     });
 
+    test.each<[string, object, object]>([
+        ["may only sign RSA", { keyAlgorithm: "EC-P256" }, { keyType: "any" }],
+        [
+            "bare domain",
+            { dnsNames: ["shop.priv.example.org", "priv.example.org"] },
+            { allowBareDomains: true },
+        ],
+    ])("changes an issued certificate only if the limits allow it: %s", async (reason, changes, allowing) => {
+        const withLimits = (limits: object, settings: object) =>
+            declare({}, { ...withRole(limits), ...certificate(settings) });
+        const stack = await deploy(withLimits({}, {}));
+        await expect(stack.preview(withLimits({}, changes))).rejects.toThrow(
+            new RegExp(`would expire if Vault rejects this change.*${reason}`),
+        );
+        await stack.update(withLimits(allowing, changes));
+        // The request stays the same, so a role that has signed it goes on doing so.
+        const { warnings } = await stack.preview(withLimits({}, { ...changes, validity: "30d" }));
+        expect(warnings).toEqual([expect.stringContaining(reason)]);
+    });
+
     test("does not keep an EC key that the role never signed", async () => {
         const status = { conditions: [{ type: "Ready", status: "False", reason: "DoesNotExist" }] };
         const newResource = ({ type }: pulumi.runtime.MockResourceArgs) =>

@@ -22,7 +22,10 @@ function scriptCluster(reports: Record<string, object[]> = {}) {
         if (id === "") written.push(kind);
         const conditions = reports[kind] ?? GOOD;
         const listeners = [{ name: "shop", conditions: reports.listener ?? GOOD }];
-        const parents = [{ parentRef: { name: "platform", sectionName: "shop" }, conditions }];
+        const parents = ["platform", "next"].map((name) => ({
+            parentRef: { name, sectionName: "shop" },
+            conditions,
+        }));
         return {
             state: {
                 metadata: { ...metadata, uid: metadata.name, generation: 1 },
@@ -87,21 +90,23 @@ test.each([
     expect(served.written).toEqual([moved]);
 });
 
-test.each([
-    ["No controller has reported", []],
-    ["AddressNotAssigned", no("Programmed", "AddressNotAssigned")],
-])(
-    "with waitForReady, %s is only a warning, unless the Gateway replaces another",
-    async (reason, Gateway) => {
-        const [stack, { warnings }] = await recordDiagnostics(() =>
-            deploy(declare({ waitForReady: true }), scriptCluster({ Gateway })),
-        );
-        expect(warnings.join()).toContain(reason);
-        await expect(stack.update(declare({ waitForReady: true, gatewayName: "next" }))).rejects.toThrow(
-            reason,
-        );
-    },
-);
+test.each<[string, Partial<GatewayTlsArgs>, Record<string, object[]>]>([
+    ["No controller has reported", {}, { Gateway: [] }],
+    ["No controller has reported", { waitForReady: true }, { Gateway: [] }],
+    ["AddressNotAssigned", {}, { Gateway: no("Programmed", "AddressNotAssigned") }],
+    ["AddressNotAssigned", { waitForReady: true }, { Gateway: no("Programmed", "AddressNotAssigned") }],
+    ["InvalidCertificateRef", {}, { ...NO_SECRET, Certificate: [] }],
+])("%s is only a warning with %j, unless the Gateway replaces another", async (reason, changes, reports) => {
+    const [stack, { warnings }] = await recordDiagnostics(() =>
+        deploy(declare(changes), scriptCluster(reports)),
+    );
+    expect(warnings.join()).toContain(reason);
+    const replacing = { ...changes, gatewayName: "next" };
+    await expect(stack.update(declare(replacing))).rejects.toThrow(reason);
+    // The former Gateway is still there, so the second attempt is as strict.
+    await expect(stack.update(declare(replacing))).rejects.toThrow(reason);
+    await stack.update(declare(replacing), scriptCluster());
+});
 
 test("a renamed ListenerSet may conflict with the one that it replaces", async () => {
     const stack = await deploy(
