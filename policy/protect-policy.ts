@@ -1,6 +1,7 @@
 /** Defines the policy that requires `protect`, the list of callers whom no change may lock out, at every gate. */
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { toEngineTypes } from "../provider/engine/engine-names";
+import { readRecordedAccess } from "../provider/shared/access/stored/record";
 import { resolvePolicySettings, type AccessPolicyOptions } from "./options";
 import { unwrapProperties, type PlainObject, type PlainValue } from "./properties";
 import { RESOURCE_TYPES } from "../provider/catalogue";
@@ -45,8 +46,7 @@ function findUnprotectedComponent(record: PlainObject): string | undefined {
     if (protectedCount !== 0 || typeof componentType !== "string" || typeof componentName !== "string")
         return undefined;
     // A component without a gate records only what expires, and has no `protect` argument.
-    const hasNoGate =
-        typeof access === "object" && access !== null && "gates" in access && isEmptyList(access.gates);
+    const hasNoGate = readRecordedAccess({ access })?.gates.length === 0;
     return hasNoGate ? undefined : `${componentType} "${componentName}"`;
 }
 

@@ -2,7 +2,7 @@
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { findOpenSubjects } from "../provider/aws/open-subjects";
 import { toEngineTypes } from "../provider/engine/engine-names";
-import { readRecordedAccess } from "../provider/stored-record";
+import { readRecordedAccess } from "../provider/shared/access/stored/record";
 import { resolvePolicySettings, type AccessPolicyOptions } from "./options";
 import { unwrapProperties } from "./properties";
 

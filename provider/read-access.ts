@@ -14,8 +14,8 @@ import {
 } from "./engine/stored-resources";
 import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
 import { readSignedExpiries } from "./pki/history/expiries";
-import { mapEntries, type Access, type Entry, type Expiry } from "./shared/access/gate";
-import { storedRecordSchema, upgradeRecord } from "./stored-record";
+import { mapEntries, readCondition, type Access, type Entry, type Expiry } from "./shared/access/gate";
+import { storedRecordSchema, upgradeRecord } from "./shared/access/stored/record";
 import { describeInitializationAccess } from "./vault/initialization/access";
 import type { GateKey, TypeToken } from "./catalogue";
 
@@ -60,7 +60,7 @@ function readRecords(resources: readonly StoredResource[]): readonly AccessPart[
         const { access, secretAccess: { gates, expiries } = access } = upgradeRecord(state);
         return {
             owner: { id: owner.id, type: state.componentType, name: state.componentName },
-            gates: mapEntries(gates, (entry) => addSecretIdEnd(entry, expiries)),
+            gates: mapEntries(gates, (entry) => addLateEnd(entry, expiries)),
             expiries,
         };
     });
@@ -68,12 +68,11 @@ function readRecords(resources: readonly StoredResource[]): readonly AccessPart[
 }
 
 /** Vault reports the end of a secret id only after the gate has been described. */
-function addSecretIdEnd(entry: Entry, expiries: readonly Expiry[]): Entry {
-    if (entry.conditions.appRole === undefined) return entry;
-    const secretId = expiries.find(({ what }) =>
-        what.startsWith(`the newest secret id of the AppRole ${entry.who} of `),
-    );
-    return secretId === undefined ? entry : { ...entry, notAfter: secretId.at };
+function addLateEnd(entry: Entry, expiries: readonly Expiry[]): Entry {
+    const isMet = ([name, value]: readonly [string, string]): boolean =>
+        readCondition(entry.conditions[name]) === value;
+    const expiry = expiries.find(({ ends }) => ends !== undefined && Object.entries(ends).every(isMet));
+    return expiry === undefined ? entry : { ...entry, notAfter: expiry.at };
 }
 
 /** Describes the resources that are gates themselves, and so have no record. */

@@ -10,7 +10,7 @@ import { createPulumiRunner } from "../../sdk/fleet/pulumi-command";
 import { readFleet } from "../../sdk/fleet/read";
 import { selectAccounts } from "../../sdk/fleet/select";
 import { resolveValue } from "../../sdk/fleet/values";
-import { sortBy } from "../status/group-by";
+import { sortBy } from "../../provider/shared/group-by";
 import { assessStack, createReport, type Period } from "../status/assess";
 import { WHOLE_STACK } from "../status/findings";
 import { formatFleetReport } from "../status/fleet-text";

@@ -5,7 +5,7 @@ import { listExpiries } from "./expiries";
 import { checkSubjects, listFindings } from "./findings";
 import { findFormerSecretIds } from "./former-secret-ids";
 import { reportGate } from "./gates";
-import { groupBy, sortBy } from "./group-by";
+import { groupBy, sortBy } from "../../provider/shared/group-by";
 import { listOtherAccess } from "./other-access";
 import { readPrintableAccess } from "./printable-access";
 import { findWorstState, type Finding, type Period, type StackReport } from "./report";

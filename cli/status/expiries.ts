@@ -3,7 +3,7 @@ import type { ComponentAccess } from "../../provider/read-access";
 import type { Expiry } from "../../provider/shared/access/gate";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
-import { groupBy, sortBy } from "./group-by";
+import { groupBy, sortBy } from "../../provider/shared/group-by";
 import type { ExpiryReport, Period } from "./report";
 
 interface OwnedExpiry extends Expiry {

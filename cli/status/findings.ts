@@ -74,7 +74,7 @@ function listSubjects({ outputs: { name, assumeRolePolicy } }: ExportedResource)
         return (effect === "Allow" ? read("sub") : []).flatMap((like) =>
             read("aud").map((equals) => ({
                 who: like,
-                how: "",
+                how: [],
                 conditions: {
                     role: { equals: String(name) },
                     issuer: { equals: issuer },

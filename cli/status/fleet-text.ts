@@ -1,5 +1,5 @@
 /** Formats the reports of a fleet's accounts for people: all that needs attention, and a summary of the rest. */
-import { groupBy, sortBy } from "./group-by";
+import { groupBy, sortBy } from "../../provider/shared/group-by";
 import { listDeadlines, type ExpiryReport, type StackReport, type State } from "./report";
 import {
     EARLIER_HEADINGS,

@@ -9,6 +9,7 @@ import {
     type Entry,
     type Gate,
 } from "../../provider/shared/access/gate";
+import { formatLimit, formatRight } from "../../provider/shared/access/rights";
 import { toRow } from "../../provider/shared/access/text";
 import { tryParseJson } from "../../provider/shared/json";
 import {
@@ -16,7 +17,7 @@ import {
     NODE_POLICY,
     TOKEN_SECONDS,
 } from "../../provider/vault/initialization/policies";
-import { groupBy, sortBy, sortDistinct } from "./group-by";
+import { groupBy, sortBy, sortDistinct } from "../../provider/shared/group-by";
 import type { EntryReport, GateReport } from "./report";
 
 export type ListChildren = (urn: string) => readonly ExportedResource[];
@@ -67,11 +68,11 @@ export function reportGate(
         .filter((child) => !child.isPendingDelete && !child.isExternal)
         .map((child) => ({ ...child, name: child.name.slice(owner.name.length) }));
     const toReport = (entry: Entry): EntryReport => {
-        const { rights, otherRights, limits, notAfter, isSecret } = entry;
+        const { role, notAfter, isSecret } = entry;
         if (isSecret === true)
             return { ...toRow(entry), rights: ["[secret]"], expires: notAfter ?? "unknown" };
         const added = describeEntry(kind, entry, children, listChildren);
-        return { ...toRow(entry), rights, otherRights, limits, expires: notAfter ?? "never", ...added };
+        return { ...toRow(entry), ...formatRole(role), expires: notAfter ?? "never", ...added };
     };
     const entries = mergeEntries(listValidEntries(gate, now).map(toReport));
     const briefUnchecked = sortDistinct(gate.unchecked ?? []);
@@ -80,6 +81,14 @@ export function reportGate(
         unchecked: [...briefUnchecked, ...(UNCHECKED[kind] ?? [])],
     };
     return { component: owner.name, id, title, entries, ...limits, briefUnchecked, recovery, briefRecovery };
+}
+
+function formatRole(role: Entry["role"]): Pick<EntryReport, "rights" | "otherRights" | "limits"> {
+    return {
+        rights: role?.rights?.map((right) => formatRight(right, NOT_KNOWN)),
+        otherRights: role?.otherRights?.map((right) => formatRight(right)),
+        limits: role?.limits?.map((limit) => formatLimit(limit, NOT_KNOWN)),
+    };
 }
 
 /** @param children each named by what follows the component's name */
@@ -175,14 +184,14 @@ function describeRole(
             .filter((name) => name !== "" && !inline.some((own) => own.endsWith(`-${name}-policy`)))
             .map((name) => `the inline policy ${name}`),
     ].map((right) => `${toText(right)} (when the role was last read)`);
-    const explain = (items?: readonly string[]) => items?.map((item) => item.replace("an output", NOT_KNOWN));
+    const { rights, otherRights, limits } = formatRole(entry.role);
     const boundary = role.permissionsBoundary
         ? [`the boundary ${toText(role.permissionsBoundary)}`]
         : undefined;
     return {
-        rights: explain(entry.rights) ?? (policies ? [...arns.map(toText), ...inline] : [NOT_KNOWN]),
-        otherRights: found.length > 0 ? found : entry.otherRights,
-        limits: explain(entry.limits) ?? boundary,
+        rights: rights ?? (policies ? [...arns.map(toText), ...inline] : [NOT_KNOWN]),
+        otherRights: found.length > 0 ? found : otherRights,
+        limits: limits ?? boundary,
         lifetime: describeSessions(role),
     };
 }

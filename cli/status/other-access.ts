@@ -9,7 +9,7 @@ import { initializationSchema } from "../../provider/vault/initialization/inputs
 import { parsePgpKey, readPgpName } from "../../provider/vault/initialization/pgp";
 import { WHOLE_STACK } from "./findings";
 import { describeSessions, formatSeconds, listTexts, mergeEntries, NOT_KNOWN, readAt, toText } from "./gates";
-import { sortBy } from "./group-by";
+import { sortBy } from "../../provider/shared/group-by";
 import type { AccessReport, EntryReport } from "./report";
 
 /** None of these ways in has an end date. */

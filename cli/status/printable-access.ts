@@ -50,7 +50,7 @@ function maskAccess(complete: Access, nonSecret: Access): Access {
 }
 
 function maskGate(complete: Gate, nonSecret: Gate | undefined): Gate {
-    const toKey = ({ who, how }: Entry): string => JSON.stringify([who, how]);
+    const toKey = (entry: Entry): string => JSON.stringify([entry.who, entry.how]);
     const printable = new Map(nonSecret?.entries.map((entry) => [toKey(entry), entry]));
     // A caller who is no secret can still have secret rights, so only the dates come from the complete entry.
     const mask = (entry: Entry): Entry => {

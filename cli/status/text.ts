@@ -4,7 +4,7 @@ import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { sanitizeLine } from "../../provider/shared/text/one-line";
 import { wrapText } from "../../provider/shared/text/wrap";
 import { locatePage } from "../../provider/shared/manual";
-import { groupBy, sortBy } from "./group-by";
+import { groupBy, sortBy } from "../../provider/shared/group-by";
 import { IMAGE_TOPIC } from "./image-age";
 import type { AccessReport, EntryReport, ExpiryReport, GateReport, StackReport, State } from "./report";
 

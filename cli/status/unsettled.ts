@@ -9,9 +9,11 @@ import {
     findUnsettled,
     mergeGates,
 } from "../../provider/shared/access/attempt";
-import { mapEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
+import { formatHow, mapEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
+import { formatLimit, formatRight, subtractRights, type Right } from "../../provider/shared/access/rights";
 import { canonicalJson } from "../../provider/shared/canonical-json";
-import { groupBy } from "./group-by";
+import { groupBy } from "../../provider/shared/group-by";
+import { NOT_KNOWN } from "./gates";
 import type { Finding } from "./report";
 
 const PERHAPS = " (perhaps: unfinished update)";
@@ -46,9 +48,12 @@ export function addUnsettled(
 ): readonly { id: string; name: string; gates: readonly Gate[] }[] {
     const byId = new Map(components.map(({ id, name, access }) => [id, { id, name, gates: access.gates }]));
     const identify = ({ conditions, notAfter }: Entry, { id }: Gate) =>
-        canonicalJson([id, conditions, notAfter]);
-    const mark = (items?: readonly string[], certain: readonly string[] = []) =>
-        items?.map((item) => (certain.includes(item) ? item : item + PERHAPS));
+        canonicalJson([id, conditions, notAfter ?? ""]);
+    const mark = (format: typeof formatRight, items?: readonly Right[], certain: readonly Right[] = []) =>
+        items && [
+            ...certain,
+            ...subtractRights(items, certain).map((item) => ({ name: format(item, NOT_KNOWN) + PERHAPS })),
+        ];
     for (const [urn, uncertain] of unsettled) {
         const { name = parseResourceName(urn), gates = [] } = byId.get(urn) ?? {};
         const settled = new Map(
@@ -57,10 +62,19 @@ export function addUnsettled(
         // A caller who gets in either way is listed once, and only their new rights are in doubt.
         const marked = mapEntries(uncertain, (entry, gate) => {
             const same = settled.get(identify(entry, gate));
-            if (same === undefined) return { ...entry, how: entry.how + PERHAPS };
+            if (same === undefined) return { ...entry, how: [[formatHow(entry) + PERHAPS]] };
             const { rights, limits } =
-                entry.isSecret === true ? { rights: ["[secret]"], limits: undefined } : entry;
-            return { ...same, rights: mark(rights, same.rights), limits: mark(limits, same.limits) };
+                entry.isSecret === true ? { rights: [{ name: "[secret]" }] } : (entry.role ?? {});
+            if (rights === undefined && limits === undefined) return same;
+            const { rights: ownRights, limits: ownLimits } = same.role ?? {};
+            return {
+                ...same,
+                role: {
+                    ...same.role,
+                    rights: mark(formatRight, rights, ownRights),
+                    limits: mark(formatLimit, limits, ownLimits),
+                },
+            };
         });
         byId.set(urn, { id: urn, name, gates: mergeGates(gates, marked) });
     }

@@ -66,7 +66,7 @@ function buildRoleEntries(label: string, role: string, prefix: string): Entry[] 
     const arns: readonly Condition[] = [{ equals: `${prefix}${role}` }, { like: `${prefix}*/${role}` }];
     return arns.map((caller) => ({
         who: label,
-        how: `as the IAM role ${role}`,
+        how: [[`as the IAM role ${role}`, "caller"]],
         groups: [role],
         conditions: { caller },
     }));
@@ -90,15 +90,15 @@ export function buildLoginEntry(login: Login): Entry {
     const { principal, authority, address, tag, hasForcedCommand } = login;
     const workers = `${tag.key}=${tag.value}`;
     const source = readCondition(address) ?? "anywhere";
-    const how = [
-        authority === undefined ? "with the key" : `by the authority ${authority}`,
-        `from ${login.addressText ?? source}`,
-        `on machines with ${workers}`,
-        ...(hasForcedCommand ? ["for one command"] : []),
+    const how: Entry["how"] = [
+        [authority === undefined ? "with the key" : `by the authority ${authority}`, "authority"],
+        [`from ${login.addressText ?? source}`, "address", "excludedAddresses"],
+        [`on machines with ${workers}`, "workerTag"],
     ];
+    if (hasForcedCommand) how.push(["for one command", "session"]);
     return {
         who: principal,
-        how: how.join(", "),
+        how,
         conditions: {
             principal: { equals: principal },
             workerTag: { equals: workers },

@@ -124,13 +124,14 @@ function listEntries(approver: Approver): readonly Entry[] {
     const who = approver.username.toLowerCase();
     return listKeyIds(approver).map((keyId, index) => ({
         who,
-        how: index === 0 ? BY_QUORUM_KEY : BY_SSH_KEY,
+        how: [[index === 0 ? BY_QUORUM_KEY : BY_SSH_KEY]],
         conditions: { approver: { equals: who }, signingKey: { equals: keyId } },
     }));
 }
 
 function keepQuorumKeys(gate: Gate): Gate {
-    return { ...gate, entries: gate.entries.filter(({ how }) => how === BY_QUORUM_KEY) };
+    // An approver's first key is the quorum key.
+    return { ...gate, entries: gate.entries.filter(({ who }, index, all) => all[index - 1]?.who !== who) };
 }
 
 function listKnown<Item>(items: Planned<readonly Item[]> | readonly Item[]): readonly Item[] {

@@ -123,7 +123,7 @@ function describeGates(gates: readonly Gate[]): string {
 
 function listAttributes({ entries, protectBy = [] }: Gate): readonly string[] {
     const checked = entries
-        .flatMap(({ conditions, rights }) => [...Object.keys(conditions), ...(rights ? ["policy"] : [])])
+        .flatMap(({ conditions, role }) => [...Object.keys(conditions), ...(role?.rights ? ["policy"] : [])])
         .map((name) => (name === "excludedAddresses" ? "address" : name));
     // Without entries, any answer is false. With them, an attribute that none checks would be ignored.
     return [...new Set(entries.length === 0 ? protectBy : checked)].sort();

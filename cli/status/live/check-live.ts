@@ -17,7 +17,7 @@ import { listSshPolicyProbes } from "./aws/ssh-policies";
 import { listWorkerProbes } from "./aws/workers";
 import { listQuorumProbes } from "./cloudhsm";
 import { restoreDeclared } from "./declared";
-import { groupBy } from "../group-by";
+import { groupBy } from "../../../provider/shared/group-by";
 import { listOutscaleProbes } from "./outscale";
 import type { LiveFinding, LiveOptions, Probe, ProbeContext, Verdict } from "./probe";
 import { listClusterProbes } from "./vault/cluster";

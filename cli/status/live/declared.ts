@@ -7,7 +7,7 @@ import {
 } from "../../../provider/engine/exported-state";
 import { declaredGrantSchema } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
-import { groupBy } from "../group-by";
+import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
 import { toDriftVerdict, type LiveFinding } from "./probe";
 

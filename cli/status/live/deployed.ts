@@ -8,7 +8,7 @@ import {
 } from "../../../provider/engine/exported-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
-import { groupBy } from "../group-by";
+import { groupBy } from "../../../provider/shared/group-by";
 import { parseComponentUrn } from "../../../provider/engine/stored-resources";
 
 export interface DeployedComponent {

@@ -12,7 +12,7 @@ import type { OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { isSameInstant } from "../../../provider/outscale/dates";
 import { accountRecordSchema, ownedKeySchema } from "../../../provider/outscale/policy/account-record";
-import { groupBy } from "../group-by";
+import { groupBy } from "../../../provider/shared/group-by";
 import { parseAll } from "./deployed";
 import { REFRESH_REMEDY, toDriftVerdict, type Verdict } from "./probe";
 

@@ -10,7 +10,7 @@ import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs
 import { hasSameRanges } from "../../../provider/outscale/rule/rule-equality";
 import { resolveAccountSettings } from "../../outscale/access/account-settings";
 import { readState } from "../../outscale/explain/read-state";
-import { groupBy } from "../group-by";
+import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType, parseAll } from "./deployed";
 import { compareKeys, listDeclaredKeys } from "./outscale-keys";
 import { describeSetChange, otherTargetError, REFRESH_REMEDY, toDriftVerdict } from "./probe";

@@ -5,8 +5,8 @@ import {
     listExceptions,
     readCondition,
     type Entry,
-    type Expiry,
     type Gate,
+    type Phrase,
 } from "../../../provider/shared/access/gate";
 import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
 import type { FederatedRoleArgs } from "./args";
@@ -44,13 +44,13 @@ export const SHARED_PROVIDER = "the provider";
 interface Alternative {
     readonly conditions: Entry["conditions"];
     /** Its words in the table. */
-    readonly text?: string;
+    readonly how?: readonly Phrase[];
 }
 
 const ANY: Alternative = { conditions: {} };
 /** Limits the entries of a role with several long lists, whose combinations would fill the stack's state. */
 export const MAX_COMBINATIONS = 256;
-const SHORT_KEY_LENGTH = 8;
+export const SHORT_KEY_LENGTH = 8;
 
 /** @param unknown the arguments of which only the known parts are given */
 export function describeGate(
@@ -102,7 +102,15 @@ function listEntries(role: TrustingRole, credentials: readonly Alternative[], is
             protocol: { equals: "other" },
             principal: { equals: principal },
         };
-        return [{ who: principal, how: `as role ${name}`, groups: [name], conditions, isAuxiliary: true }];
+        return [
+            {
+                who: principal,
+                how: [[`as role ${name}`, "role"]],
+                groups: [name],
+                conditions,
+                isAuxiliary: true,
+            },
+        ];
     }
     const accepted = credentials.filter(({ conditions }) => {
         const id = readCondition(conditions.clientId) ?? "";
@@ -120,13 +128,20 @@ function listEntries(role: TrustingRole, credentials: readonly Alternative[], is
     return subjects.flatMap(({ conditions: own }) =>
         combinations.map((chosen) => {
             const subject = readCondition(own.subject)?.replace(/^\?\*$/, "*");
-            const texts = [
-                ...listExceptions(own.subject).map((each) => `except ${each}`),
-                ...chosen.flatMap(({ text }) => text ?? []),
-            ];
+            const caller: Phrase[] =
+                subject === undefined
+                    ? [[`role ${name}`, "role"]]
+                    : [
+                          [subject, "subject"],
+                          [`as role ${name}`, "role"],
+                      ];
             return {
-                who: subject ?? `role ${role.name}`,
-                how: (subject === undefined ? texts : [`as role ${role.name}`, ...texts]).join(", "),
+                who: subject ?? `role ${name}`,
+                how: [
+                    ...caller,
+                    ...listExceptions(own.subject).map((each): Phrase => [`except ${each}`, "subject"]),
+                    ...chosen.flatMap(({ how = [] }) => how),
+                ],
                 groups: [role.name],
                 conditions: {
                     role: { equals: role.name },
@@ -150,14 +165,23 @@ export function listCredentials(
                 issuer: { equals: issuer },
                 clientId: { equals: clientId },
             },
-            text: `from ${issuer}, client ${clientId}`,
+            how: [
+                [`from ${issuer}`, "issuer"],
+                [`client ${clientId}`, "clientId"],
+            ],
             name: `the client ID ${clientId}`,
         }));
     }
     // The assertion names the provider's ARN, so it fails at a provider with another name.
     const common = { protocol: { equals: "saml" }, providerName: { equals: provider.samlName } };
     if (provider.documents === undefined)
-        return [{ conditions: common, text: `from the provider ${provider.samlName}`, name: "its keys" }];
+        return [
+            {
+                conditions: common,
+                how: [[`from the provider ${provider.samlName}`, "providerName"]],
+                name: "its keys",
+            },
+        ];
     const summaries = Object.values(provider.documents).flatMap(
         (text) => (typeof text === "string" ? summarizeMetadata(text) : undefined) ?? [],
     );
@@ -167,7 +191,10 @@ export function listCredentials(
     const keyIds = summaries.flatMap(({ certificates }) => certificates.map(({ keyId }) => keyId));
     return sortDistinct(keyIds).map((keyId) => ({
         conditions: { ...common, issuer: { equals: entityId }, signingKey: { equals: keyId } },
-        text: `from ${entityId}, key ${keyId.slice(0, SHORT_KEY_LENGTH)}`,
+        how: [
+            [`from ${entityId}`, "issuer"],
+            [`key ${keyId.slice(0, SHORT_KEY_LENGTH)}`, "signingKey"],
+        ],
         name: `the signing key ${keyId.slice(0, SHORT_KEY_LENGTH)} of ${entityId}`,
     }));
 }
@@ -205,20 +232,29 @@ function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly 
         ? { sessionNames: undefined, sourceIdentities: role.sourceIdentities && ["*"] }
         : role;
     const { claims = {}, excludedClaims = {}, restrictions = [] } = role;
-    const restrict = (text: string): Alternative[] => [{ conditions: { [text]: { equals: APPLIES } }, text }];
+    const restrict = (text: string): Alternative[] => [
+        { conditions: { [text]: { equals: APPLIES } }, how: [[text, text]] },
+    ];
     const claimParts = sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
         .filter((claim) => claim !== "sub")
         .map((claim) => {
             const alternatives = listPatterns(claim, claim, claims[claim], excludedClaims[claim]);
             return alternatives.length > 1 && hasTooManyCombinations(role)
-                ? restrict(alternatives.map(({ text }) => text).join(" or "))
+                ? restrict(alternatives.map(({ how }) => how?.[0]?.[0]).join(" or "))
                 : alternatives;
         });
     const allowFeature = (attribute: string, isAllowed: boolean, text: string): Alternative[] => [
-        isAllowed ? { conditions: {}, text } : { conditions: { [attribute]: { equals: "false" } } },
+        isAllowed
+            ? { conditions: {}, how: [[text, attribute]] }
+            : { conditions: { [attribute]: { equals: "false" } } },
     ];
-    const commonParts = [
-        [{ conditions: { rolePath: { equals: path } }, ...(path !== "/" && { text: `path ${path}` }) }],
+    const commonParts: Alternative[][] = [
+        [
+            {
+                conditions: { rolePath: { equals: path } },
+                ...(path !== "/" && { how: [[`path ${path}`, "rolePath"]] }),
+            },
+        ],
         sessionNames === undefined || sessionNames.includes("*")
             ? [ANY]
             : listPatterns("sessionName", "session name", sessionNames),
@@ -281,7 +317,7 @@ function listPatterns(
             : { equals: like };
         return {
             conditions: { [attribute]: condition },
-            text: [`${label} ${pattern}`, ...except].join(" except "),
+            how: [[[`${label} ${pattern}`, ...except].join(" except "), attribute]],
         };
     });
 }
@@ -293,45 +329,6 @@ export function requirePresence(pattern: string): string {
 
 function sortDistinct(values: readonly string[]): readonly string[] {
     return [...new Set(values)].sort();
-}
-
-/**
- * Lists the dates in the SAML metadata. AWS does not enforce them, but an identity provider usually changes its key by
- * then, and AWS refuses the new key until it has the new metadata.
- */
-export function listExpiries(name: string, metadata: string, formerMetadata: string | undefined): Expiry[] {
-    const { certificates = [], validUntil } = summarizeMetadata(metadata) ?? {};
-    const formerCertificates = (summarizeMetadata(formerMetadata ?? "")?.certificates ?? []).filter(
-        (former) => !certificates.some(({ keyId }) => keyId === former.keyId),
-    );
-    const toExpiry = ({ keyId, notAfter }: (typeof certificates)[number], renewal: string): Expiry => ({
-        what: `the SAML signing certificate of "${name}" (key ${keyId.slice(0, SHORT_KEY_LENGTH)})`,
-        at: notAfter,
-        renewal,
-    });
-    return [
-        ...certificates.map((certificate) =>
-            toExpiry(
-                certificate,
-                "Add a new certificate at the identity provider, and deploy its new metadata with the old in `saml.formerMetadata` before it signs with the new key.",
-            ),
-        ),
-        ...formerCertificates.map((certificate) =>
-            toExpiry(
-                certificate,
-                "Switch the identity provider to its new key, then remove `saml.formerMetadata` and deploy.",
-            ),
-        ),
-        ...(validUntil === undefined
-            ? []
-            : [
-                  {
-                      what: `the SAML metadata of "${name}"`,
-                      at: validUntil,
-                      renewal: "Download the metadata again from the identity provider, and deploy it.",
-                  },
-              ]),
-    ];
 }
 
 export const FEDERATION_UNCHECKED: UncheckedArguments = {

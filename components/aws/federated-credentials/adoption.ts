@@ -82,17 +82,21 @@ export function describeDeployed(
             isSecret: true,
         }),
         ...(existing.roles.has(getRole(entry)) && {
-            otherRights: listKnownTexts(roles.get(getRole(entry))?.managedPolicyArns),
+            role: {
+                otherRights: listKnownTexts(roles.get(getRole(entry))?.managedPolicyArns).map((arn) => ({
+                    name: arn,
+                })),
+            },
         }),
     }));
     const kept = (gate?.entries ?? []).filter((entry) => !roles.has(getRole(entry)));
     return addDeployedRights([{ ...read, entries: [...kept, ...entries] }], children, (role) => {
         const { properties, newPolicies = [] } = existing.roles.get(role) ?? {};
-        const { rights = [], limits = [] } = next.find((entry) => getRole(entry) === role) ?? {};
+        const { rights = [], limits = [] } = next.find((entry) => getRole(entry) === role)?.role ?? {};
         return (
             properties && {
                 managed: listKnownTexts(properties.managedPolicyArns).filter((arn) =>
-                    [...rights, ...limits].includes(arn),
+                    [...rights, ...limits].some((right) => "name" in right && right.name === arn),
                 ),
                 inline: newPolicies.map((policy) => readInlinePolicies(properties).get(policy)),
                 boundary: properties.permissionsBoundary,

@@ -11,7 +11,8 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, findSharedSessionName, listExpiries, listSamlRoles } from "./access";
+import { FEDERATION_UNCHECKED, findSharedSessionName, listSamlRoles } from "./access";
+import { listExpiries } from "./expiries";
 import { listRoleAllowances } from "./role";
 import type { Allowance } from "../../shared/access/gains";
 import { readList } from "../../shared/access/unchecked-arguments";
@@ -24,7 +25,6 @@ import { listMissingClients, readExisting, type Existing } from "./existing";
 import type { AdoptedRoles } from "./leaving-roles";
 import {
     describeRights,
-    explainDigests,
     orDeployedPolicies,
     selectBoundary,
     selectPolicies,
@@ -181,7 +181,6 @@ export function declareSignIn(
             ...listRemovals(readDeclared(name, args, values), existing, policies),
             ...deletions,
         ],
-        explain: explainDigests,
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);
             return (

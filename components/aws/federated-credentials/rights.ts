@@ -5,8 +5,13 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { digestValue } from "../../../provider/shared/access/confirmation";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
-import { applyTotalDenial } from "../../../provider/stored-record";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
+import {
+    applyTotalDenial,
+    isAboutEverything,
+    normalizeRights,
+    type Right,
+    type Role,
+} from "../../../provider/shared/access/rights";
 import { tryParseJson } from "../../../provider/shared/json";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -15,26 +20,24 @@ import type { DeployedContext } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { RoleSettings } from "./schema";
 
-type Rights = Pick<Entry, "rights" | "limits" | "hasAllRights" | "isSecret">;
+type Rights = Pick<Entry, "hasAllRights" | "isSecret"> & { readonly role: Role };
 
 export interface PolicyInputs {
     readonly managed: RoleSettings["managedPolicies"];
     readonly inline: RoleSettings["inlinePolicies"];
     readonly boundary: pulumi.Input<string> | undefined;
+    /** Where the program has the role and its boundary. */
+    readonly paths: Readonly<Record<"role" | "boundary", string>>;
 }
 
 /** A right, or a limit if `isDenial`. */
 interface Permission {
-    readonly text: string;
+    readonly right: Right;
     readonly isDenial: boolean;
-    /** The conditions and exceptions, of which `text` has only a digest. */
-    readonly proviso?: object;
 }
 
 export const ROLE_TYPE = "aws:iam/role:Role";
-/** A statement with more pairs of actions and resources has one right for each action, to keep the state small. */
-const MAX_PAIRS = 512;
-const ALL_RIGHTS = /^(\* on \*|arn:[\w-]+:iam::aws:policy\/AdministratorAccess)$/;
+const ADMINISTRATOR_POLICY = /^arn:[\w-]+:iam::aws:policy\/AdministratorAccess$/;
 const DENYING_POLICY = /^arn:[\w-]+:iam::aws:policy\/(AWSDenyAll|AWSCompromisedKeyQuarantine)/;
 
 const listSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
@@ -55,9 +58,17 @@ export function selectBoundary(role: Bounded, component: Bounded): pulumi.Input<
 }
 
 /** An adopted role keeps its own boundary. */
-export function selectPolicies(role: RoleSettings, component: Bounded): PolicyInputs {
-    const { managedPolicies: managed, inlinePolicies: inline, adopt } = role;
-    return { managed, inline, boundary: adopt ? undefined : selectBoundary(role, component) };
+export function selectPolicies(
+    role: RoleSettings & { readonly label: string },
+    component: Bounded,
+): PolicyInputs {
+    const { managedPolicies: managed, inlinePolicies: inline, adopt, permissionsBoundary } = role;
+    const path = `roles["${role.label}"]`;
+    const paths = {
+        role: path,
+        boundary: `${permissionsBoundary === undefined ? "" : `${path}.`}permissionsBoundary`,
+    };
+    return { managed, inline, boundary: adopt ? undefined : selectBoundary(role, component), paths };
 }
 
 /**
@@ -93,6 +104,7 @@ export function orDeployedPolicies(
             ]),
         );
     return {
+        ...policies,
         managed: map(policies.managed, "policyArn", ""),
         inline: map(policies.inline, "policy", "-policy"),
         boundary: orDeployed(policies.boundary, "permissionsBoundary", role),
@@ -101,87 +113,55 @@ export function orDeployedPolicies(
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */
 export function describeRights(policies: unknown, adoptedBoundary?: unknown): Rights {
-    const { managed, inline, boundary = adoptedBoundary } = isObject(policies) ? policies : {};
+    const { managed, inline, boundary = adoptedBoundary, paths } = isObject(policies) ? policies : {};
+    const { role: path = "", boundary: boundaryPath = "" } = isObject(paths) ? paths : {};
     const list = (
+        argument: string,
         byLabel: unknown,
         describe: (value: unknown) => readonly Permission[],
     ): readonly Permission[] =>
         Object.entries(isObject(byLabel) ? byLabel : {})
             .filter(([, value]) => (value ?? "") !== "")
-            .flatMap(([label, value]) =>
-                hasUnknown(value)
-                    ? { text: `the policy "${label}" (an output)`, isDenial: false }
-                    : describe(value),
-            );
+            .flatMap(([label, value]) => {
+                const right = {
+                    name: `the policy "${label}"`,
+                    unknown: `${String(path)}.${argument}["${label}"]`,
+                };
+                return hasUnknown(value) ? { right, isDenial: false } : describe(value);
+            });
+    const limit =
+        typeof boundary === "string"
+            ? { name: `the boundary ${boundary}` }
+            : { name: "the boundary", unknown: String(boundaryPath) };
     const permissions = [
-        ...list(managed, (arn) => [{ text: String(arn), isDenial: DENYING_POLICY.test(String(arn)) }]),
-        ...list(inline, describeDocument),
-        ...((boundary ?? "") === ""
-            ? []
-            : [
-                  {
-                      text: `the boundary ${typeof boundary === "string" ? boundary : "(an output)"}`,
-                      isDenial: true,
-                  },
-              ]),
+        ...list("managedPolicies", managed, (arn) => [
+            { right: { name: String(arn) }, isDenial: DENYING_POLICY.test(String(arn)) },
+        ]),
+        ...list("inlinePolicies", inline, describeDocument),
+        ...((boundary ?? "") === "" ? [] : [{ right: limit, isDenial: true }]),
     ];
-    const select = (wanted: boolean): string[] =>
-        [
-            ...new Set(permissions.filter(({ isDenial }) => isDenial === wanted).map(({ text }) => text)),
-        ].sort();
-    const [rights, limits] = [select(false), select(true)];
-    return applyTotalDenial({
-        rights,
-        ...(limits.length > 0 && { limits }),
-        ...(rights.some((right) => ALL_RIGHTS.test(right)) && { hasAllRights: true }),
-    });
+    const select = (wanted: boolean): Right[] =>
+        normalizeRights(permissions.filter(({ isDenial }) => isDenial === wanted).map(({ right }) => right));
+    const limits = select(true);
+    const role = applyTotalDenial({ rights: select(false), ...(limits.length > 0 && { limits }) });
+    const isAll = (right: Right): boolean =>
+        "name" in right ? ADMINISTRATOR_POLICY.test(right.name) : isAboutEverything(right);
+    return { role, ...(role.rights?.some(isAll) === true && { hasAllRights: true }) };
 }
 
-/** Lists each action with each resource, so that neither a policy's name nor the order of its parts matters. */
 function describeDocument(policy: unknown): readonly Permission[] {
     const document = typeof policy === "string" ? (tryParseJson(policy) ?? policy) : policy;
     const statements = documentSchema.safeParse(document).data?.Statement;
     if (statements === undefined)
-        return [{ text: `the inline policy ${abbreviate(document)}`, isDenial: false }];
-    return statements.flatMap(({ Sid: _id, Effect, Action = ["*"], Resource = ["*"], ...others }) => {
-        const isDenial = Effect === "Deny";
-        const keys = Object.keys(others).sort();
-        const proviso = keys.length === 0 ? "" : ` with ${keys.join(" and ")} ${abbreviate(others)}`;
-        const isLarge = Resource.length > 1 && Action.length * Resource.length > MAX_PAIRS;
-        const resources = isLarge
-            ? [`${Resource.length} resources (${abbreviate(Resource.toSorted())})`]
-            : Resource;
-        const texts = Action.flatMap((action) => resources.map((resource) => `${action} on ${resource}`));
-        return texts.map((text) => ({
-            text: `${isDenial ? "a denial of " : ""}${text}${proviso}`,
-            isDenial,
-            proviso: others,
-        }));
-    });
-}
-
-/**
- * Returns what each digest in a table's rights stands for, except in secret policies.
- * @param policies each role's `PolicyInputs`, with `UNKNOWN` for what is secret
- */
-export function explainDigests(
-    table: string,
-    policies: unknown,
-    children: readonly DeployedChild[],
-): string[] {
-    const documents = [
-        ...children.map(({ outputs, secretNames = [] }) => !secretNames.includes("policy") && outputs.policy),
-        ...Object.values(isObject(policies) ? policies : {}).flatMap((role) =>
-            isObject(role) && isObject(role.inline) ? Object.values(role.inline) : [],
-        ),
-    ];
-    const provisos = documents
-        .filter((each) => each && !hasUnknown(each))
-        .flatMap(describeDocument)
-        .flatMap(({ proviso }) => proviso ?? []);
-    return [...new Set(provisos)]
-        .filter((proviso) => table.includes(abbreviate(proviso)))
-        .map((proviso) => `${abbreviate(proviso)} is ${canonicalJson(proviso)}`);
+        return [{ right: { name: `the inline policy ${abbreviate(document)}` }, isDenial: false }];
+    return statements.map(({ Sid: _id, Effect, Action = ["*"], Resource = ["*"], ...parts }) => ({
+        right: {
+            actions: Action,
+            resources: Resource,
+            ...(Object.keys(parts).length > 0 && { proviso: { digest: abbreviate(parts), parts } }),
+        },
+        isDenial: Effect === "Deny",
+    }));
 }
 
 function abbreviate(value: unknown): string {
@@ -192,10 +172,13 @@ function abbreviate(value: unknown): string {
 export function withRights(gates: readonly Gate[], describe: (role: string) => Rights): Gate[] {
     const byRole = new Map<string, Rights>();
     return mapEntries(gates, (entry) => {
-        if (entry.rights !== undefined) return entry;
-        const role = readCondition(entry.conditions.role) ?? "";
-        const rights = byRole.get(role) ?? describe(role);
-        byRole.set(role, rights);
+        if (entry.role?.rights !== undefined) return entry;
+        const name = readCondition(entry.conditions.role) ?? "";
+        const known = byRole.get(name);
+        if (known !== undefined) return { ...entry, ...known };
+        const { role, ...flags } = describe(name);
+        const rights = { ...flags, role: { ...entry.role, ...role } };
+        byRole.set(name, rights);
         return { ...entry, ...rights };
     });
 }

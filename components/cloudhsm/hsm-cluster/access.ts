@@ -60,7 +60,7 @@ function buildGate(name: string, entries: Entry[]): Gate {
 function buildEntry(label: string, id: string): Entry {
     return {
         who: label,
-        how: `from the security group ${id}`,
+        how: [[`from the security group ${id}`, "securityGroup"]],
         conditions: { securityGroup: { equals: id } },
     };
 }

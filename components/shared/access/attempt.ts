@@ -11,6 +11,7 @@ import {
 } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import type { Gate } from "../../../provider/shared/access/gate";
+import { toStoredGate } from "../../../provider/shared/access/stored/gates";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../component-context";
 import { GRANT_TYPES } from "../revocable-grants";
@@ -52,14 +53,18 @@ export class AccessAttempt extends pulumi.ComponentResource {
             ...others,
             // Somebody else may deploy what this run previews.
             ...(deployers && { deployers: pulumi.runtime.isDryRun() ? unknown : canonicalJson(deployers) }),
-            gates: canonicalJson(gates),
-            secretGates: secretGates === undefined ? "" : pulumi.secret(canonicalJson(secretGates)),
+            gates: serializeGates(gates),
+            secretGates: secretGates === undefined ? "" : pulumi.secret(serializeGates(secretGates)),
         };
         const planned = isKnown
             ? outputs
             : { ...outputs, number: unknown, gates: unknown, secretGates: unknown };
         this.resolveOutputs?.(markSecretsInEntries(planned, getUnwrappedSecrets(this)));
     }
+}
+
+function serializeGates({ planned = [], removed = [] }: Partial<NonNullable<Attempt["gates"]>> = {}): string {
+    return canonicalJson({ planned: planned.map(toStoredGate), removed: removed.map(toStoredGate) });
 }
 
 /** Who gets in before a deployment. */

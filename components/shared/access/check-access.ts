@@ -18,8 +18,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
-import type { History } from "../../../provider/stored-record";
-import { formatParagraph } from "../../../provider/shared/access/table";
+import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
@@ -146,7 +145,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const { removals, unknown } = await listConfirmable(description, true);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
-    const { warnings, refusal, ...review } = reviewAccess({
+    const { tables, warnings, refusal } = reviewAccess({
         ...change,
         planned,
         unsettled,
@@ -157,13 +156,6 @@ async function reportChange<Inputs extends object, Rights extends object>(
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
-    const tables = review.tables.map((table) => {
-        const notes = new Set(declaration.explain?.(table, rights.nonSecret, stored.children));
-        return [
-            table,
-            ...[...notes].filter((note) => !quotesSecret(note, unwrapped)).flatMap(formatParagraph),
-        ].join("\n");
-    });
     const changes = settings.flatMap((setting) => {
         const last = stored.settings[setting.argument];
         return last && setting.gain ? { ...setting, last } : [];

@@ -60,8 +60,6 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
     /** Compares the objects that the update takes over with the program. Default: it takes none over. */
     readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
-    /** Returns sentences to print below a table. `rights` has no secrets. Default: none. */
-    readonly explain?: (table: string, rights: unknown, children: readonly DeployedChild[]) => string[];
     /** Returns a warning about a planned gate, for every run. Default: none. */
     readonly findWarning?: (gate: Gate) => string | undefined;
     /** Whether `allowLockout` may also confirm what a child's import removes. Default: false. */

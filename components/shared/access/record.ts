@@ -4,8 +4,9 @@ import { AccessRecord } from "../../../provider/engine/classes/access-record";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { keepRunning, toDependency } from "../../../provider/engine/classes/internals";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
-import type { Access, Expiry } from "../../../provider/shared/access/gate";
+import type { Expiry } from "../../../provider/shared/access/gate";
 import { GRANT_INPUTS } from "../../../provider/shared/access/record";
+import { serializeAccess } from "../../../provider/shared/access/stored/record";
 import { isPlain, valueIfKnown } from "../arguments/plain-values";
 import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
@@ -58,9 +59,10 @@ export function declareRecord(
             const { content, isHeldBack = false } = get();
             const access = content[part];
             return (
-                access && { gates: access.gates, expiries: [...access.expiries, ...(isHeldBack ? [] : late)] }
+                access &&
+                serializeAccess({ ...access, expiries: [...access.expiries, ...(isHeldBack ? [] : late)] })
             );
-        }) as pulumi.Output<Access>;
+        }) as pulumi.Output<string>;
     const recreated = outcome.then((value) => value.recreated.map(({ grant }) => grant.resource));
     const isPreview = canRunProviders() && pulumi.runtime.isDryRun();
     const props = {

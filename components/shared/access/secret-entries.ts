@@ -1,10 +1,18 @@
 /** Marks the entries of gates that are derived from secrets, so that no table shows them. */
-import { markSecretEntries, type Access, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import {
+    formatHow,
+    markSecretEntries,
+    type Access,
+    type Entry,
+    type Gate,
+} from "../../../provider/shared/access/gate";
+import { identifyRole } from "../../../provider/shared/access/rights";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 
 /** Marks the entries of `complete` that are missing from `nonSecret`, which was described without the secrets. */
 export function markSecrets(complete: Access, nonSecret: Access): Access {
-    return { ...complete, gates: markDifferences(complete.gates, nonSecret.gates, canonicalJson) };
+    const identify = ({ role, ...entry }: Entry): string => canonicalJson([entry, identifyRole(role)]);
+    return { ...complete, gates: markDifferences(complete.gates, nonSecret.gates, identify) };
 }
 
 /** A revision may rebuild entries from the deployed children, which do not show what was secret. */
@@ -12,8 +20,8 @@ export function inheritSecrecy(revised: readonly Gate[], recorded: readonly Gate
     return revised.flatMap((gate) => {
         const original = recorded.find(({ id }) => id === gate.id);
         return original?.entries.some(({ isSecret }) => isSecret)
-            ? markDifferences([gate], [original], ({ who, how, conditions }) =>
-                  canonicalJson([who, how, conditions]),
+            ? markDifferences([gate], [original], (entry) =>
+                  canonicalJson([entry.who, formatHow(entry), entry.conditions]),
               )
             : gate;
     });

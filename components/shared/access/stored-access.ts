@@ -7,7 +7,7 @@ import {
     upgradeRecord,
     type History,
     type StoredRecord,
-} from "../../../provider/stored-record";
+} from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";

@@ -17,6 +17,7 @@ export function getUnwrappedSecrets(resource: pulumi.Resource): readonly string[
 export function quotesSecret(value: unknown, secrets: readonly string[]): boolean {
     if (typeof value === "string") return secrets.some((secret) => containsSecret(value, secret));
     return (
+        secrets.length > 0 &&
         typeof value === "object" &&
         value !== null &&
         Object.values(value).some((part) => quotesSecret(part, secrets))

@@ -1,6 +1,7 @@
 /** Describes who gets in with the key of SshKeyRotation. */
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
+import { EXPIRED_SSH_STEP } from "../../../provider/shared/access/stored/record";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
@@ -46,6 +47,7 @@ export function describeAccess(
         at,
         renewal:
             "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`. A rotation does not extend it.",
+        afterExpiry: EXPIRED_SSH_STEP,
     });
     return {
         gates: [...readerGates, describeLogins(name, [{ user, tag, keyOptions }])],
@@ -94,13 +96,11 @@ export function buildEntries({ user, tag, keyOptions, isSecret = false }: Instal
     return origins.map(({ address, exclusions, text }) => {
         const login = { principal: user, address, addressText: text, tag, hasForcedCommand };
         const { who, how, conditions } = buildLoginEntry(login);
+        if (expiresAt !== undefined) how.push([`until ${expiresAt.slice(0, 10)}`]);
+        if (unknownNames.length > 0) how.push([`if sshd knows ${joinNames(unknownNames)}`, "unknownOptions"]);
         return {
             who,
-            how: [
-                how,
-                ...(expiresAt === undefined ? [] : [`until ${expiresAt.slice(0, 10)}`]),
-                ...(unknownNames.length === 0 ? [] : [`if sshd knows ${joinNames(unknownNames)}`]),
-            ].join(", "),
+            how,
             conditions: {
                 ...conditions,
                 ...toListCondition("excludedAddresses", exclusions),

@@ -2,7 +2,13 @@
 import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import {
+    mapEntries,
+    readCondition,
+    type Entry,
+    type Gate,
+    type Phrase,
+} from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
 import { tryParseJson } from "../../../provider/shared/json";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
@@ -94,15 +100,16 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
     // A removed scope may take the groups with it.
     const scopes = listScopes(people.scopes).sort().join(" ");
     const factors = mfa?.values.map((value) => ({ mfa: `${mfa.claim}=${value}` })) ?? [{}];
+    const role = toLimitedRole(people.limits);
     const entries = groups.flatMap(({ label, name: group, administrators, policies }) => {
         if (issuer === UNKNOWN || clientId === UNKNOWN || group === UNKNOWN) return [];
         const client = { namespace, authMount: mount, issuer, clientId, groupsClaim, scopes };
         return normalizePolicies(listKnown(policies), administrators).flatMap((policy) =>
-            factors.map((factor) => ({
+            factors.map((factor): Entry => ({
                 who: label,
-                how: `${describePolicy(policy)}, ${mfa ? "with MFA" : "MFA not checked"}`,
+                how: [describePolicy(policy), [mfa ? "with MFA" : "MFA not checked", "mfa"]],
                 groups: [policy],
-                ...(people.limits && { limits: people.limits }),
+                ...(role && { role }),
                 ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: requireValues({ ...client, group, policy, ...factor }),
             })),
@@ -159,13 +166,18 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
     const keys = publicKeys === undefined ? [{}] : [...new Set(keyIds)].sort().map((key) => ({ key }));
     const ranges = listKnown(boundCidrs).map((cidr) => formatCidr(parseRange(cidr)));
     const sources = boundCidrs === undefined ? [undefined] : [...new Set(ranges)].sort();
+    const limited = toLimitedRole(settings.limits);
     return normalizePolicies(listKnown(policies)).flatMap((policy) =>
         keys.flatMap((key) =>
-            sources.map((range) => ({
+            sources.map((range): Entry => ({
                 who: serviceAccount,
-                how: `of ${label}, ${describePolicy(policy)}${range === undefined ? "" : `, from ${range}`}`,
+                how: [
+                    [`of ${label}`],
+                    describePolicy(policy),
+                    ...(range === undefined ? [] : [[`from ${range}`, "address"] satisfies Phrase]),
+                ],
                 groups: [label, role, policy],
-                ...(settings.limits && { limits: settings.limits }),
+                ...(limited && { role: limited }),
                 ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
                 conditions: {
                     ...requireValues({ ...login, policy, ...key }),
@@ -182,8 +194,12 @@ function isDrillRange(range: string): boolean {
     return DRILL_CIDRS.some((loopback) => containsRange(parseRange(loopback), parseRange(range)));
 }
 
-function describePolicy(policy: string): string {
-    return policy === ADMINISTRATOR_POLICY ? "as administrators" : `with the policy ${policy}`;
+function describePolicy(policy: string): Phrase {
+    return [policy === ADMINISTRATOR_POLICY ? "as administrators" : `with the policy ${policy}`, "policy"];
+}
+
+function toLimitedRole(limits: readonly string[] | undefined): Entry["role"] {
+    return limits && { limits: limits.map((name) => ({ name })) };
 }
 
 function requireValues(values: Readonly<Record<string, string>>): Entry["conditions"] {

@@ -1,7 +1,6 @@
 /** Describes VaultAccess's settings as far as a run knows them, for the lock-out check. */
 import type * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
-import type { Entry } from "../../../provider/shared/access/gate";
 import type { AccessSettings, ClusterSettings, PeopleSettings, RoleSettings } from "./settings";
 
 /** Replaces the type of each input with that of its value, or `UNKNOWN`. Plain settings are always known. */
@@ -16,9 +15,9 @@ type PlannedValue<Value> =
             : Value;
 
 export type PlannedSettings = AsPlanned<AccessSettings>;
-export type PlannedPeople = AsPlanned<PeopleSettings> & Pick<Entry, "limits">;
+export type PlannedPeople = AsPlanned<PeopleSettings> & { readonly limits?: readonly string[] };
 export type PlannedCluster = AsPlanned<ClusterSettings>;
-export type PlannedRole = AsPlanned<RoleSettings> & Pick<Entry, "limits">;
+export type PlannedRole = AsPlanned<RoleSettings> & { readonly limits?: readonly string[] };
 
 export function listKnown(list: Planned<string[]> | undefined): readonly string[] {
     if (list === UNKNOWN || list === undefined) return [];

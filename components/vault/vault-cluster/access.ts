@@ -99,18 +99,18 @@ function describeNetwork(
 
 function describeRange(cidr: string): Entry {
     const conditions = { address: { within: cidr }, securityGroup: NONE };
-    return { who: cidr, how: "by address", conditions };
+    return { who: cidr, how: [["by address", "address"]], conditions };
 }
 
 function describeGroup(label: string, id: string): Entry {
     const conditions = { address: NONE, securityGroup: { equals: id } };
-    return { who: label, how: `as members of ${id}`, conditions };
+    return { who: label, how: [[`as members of ${id}`, "securityGroup", "address"]], conditions };
 }
 
 const TUNNELS: Entry = {
     who: "tunnels",
     isAuxiliary: true,
-    how: "through a node, with Session Manager",
+    how: [["through a node"], ["with Session Manager"]],
     conditions: { address: NONE, securityGroup: { equals: "the nodes' own" } },
 };
 

@@ -143,7 +143,7 @@ function listEntries(
     const path = [namespace, "auth", authMount].filter((part) => part !== "").join("/");
     return [...new Set(ranges)].sort().map((range) => ({
         who: roleName,
-        how: `from ${range}, at ${path}`,
+        how: [[`from ${range}`, "address"], [`at ${path}`]],
         conditions: {
             namespace: { equals: namespace },
             authMount: { equals: authMount },
@@ -192,6 +192,7 @@ export function describeSecretIdExpiry(
     return {
         what: `the newest secret id of the AppRole ${role.name} of VaultPki "${name}"`,
         at: new Date(end).toISOString(),
+        ends: { appRole: role.name },
         renewal: `Set \`${property}.secretIdGeneration: ${role.secretIdGeneration + 1}\`, run \`pulumi up\`, and deliver the new secret id.`,
     };
 }

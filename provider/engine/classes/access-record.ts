@@ -1,6 +1,5 @@
 /** Defines AccessRecord, a resource in which a component stores who gets in at its gates. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { Access } from "../../shared/access/gate";
 import { DynamicResource } from "./dynamic";
 
 export interface AccessRecordArgs {
@@ -8,10 +7,10 @@ export interface AccessRecordArgs {
     componentType: pulumi.Input<string>;
     /** The component's name. */
     componentName: pulumi.Input<string>;
-    /** Who gets in and what expires, without anything that is derived from a secret. */
-    access: pulumi.Input<Access>;
+    /** Who gets in and what expires, as JSON, without anything that is derived from a secret. */
+    access: pulumi.Input<string>;
     /** The complete description, if a part of it is derived from a secret. Always encrypted in state. */
-    secretAccess?: pulumi.Input<Access>;
+    secretAccess?: pulumi.Input<string>;
     /** How many deployments have changed the secret entries. The value of `allowLockout` depends on it. Default: 0. */
     secretRevision?: pulumi.Input<number>;
     /** The number of the AccessAttempt that this record completes. Default: 0. */

@@ -1,7 +1,7 @@
 /** Formats the table of who gains and who loses access to an OUTSCALE account. */
-import { compareGates, type GateChange } from "../../shared/access/compare";
+import { compareGates } from "../../shared/access/compare";
 import { conditionsOverlap } from "../../shared/access/coverage";
-import { readCondition, type Entry } from "../../shared/access/gate";
+import { readCondition, type Entry as GateEntry } from "../../shared/access/gate";
 import {
     EVERYBODY,
     formatHeading,
@@ -10,7 +10,7 @@ import {
     type AccessEntry,
 } from "../../shared/access/table";
 import { ANY_IPV4 } from "../../shared/ranges";
-import { isHolder, type Access } from "./planned-entries";
+import { isHolder, type Access, type Entry } from "./planned-entries";
 
 export const OTHER_RULES_TITLE = "These rules, which this program does not manage, also grant access:";
 
@@ -107,11 +107,20 @@ function listLosses({
     ];
 }
 
-function compareEntries(before: Entry[], after: Entry[]): Pick<GateChange, "gained" | "lost" | "narrowed"> {
-    const gate = { id: "api", title: "", fix: "", recovery: "" };
+function compareEntries(before: Entry[], after: Entry[]): Record<"gained" | "lost" | "narrowed", Entry[]> {
+    const rows = new Map<GateEntry, Entry>();
+    const toGates = (list: Entry[]) => {
+        const entries = list.map((row) => {
+            const entry = { ...row, how: [] };
+            rows.set(entry, row);
+            return entry;
+        });
+        return [{ id: "api", title: "", fix: "", recovery: "", entries }];
+    };
     // The entries have no dates.
-    const [change] = compareGates([{ ...gate, entries: before }], [{ ...gate, entries: after }], new Date(0));
-    return change ?? { gained: after, lost: before, narrowed: [] };
+    const [change] = compareGates(toGates(before), toGates(after), new Date(0));
+    const toRows = (entries: readonly GateEntry[] = []) => entries.flatMap((entry) => rows.get(entry) ?? []);
+    return { gained: toRows(change?.gained), lost: toRows(change?.lost), narrowed: toRows(change?.narrowed) };
 }
 
 function omitCondition(entry: Entry, name: string): Entry {

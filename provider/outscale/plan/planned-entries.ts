@@ -5,7 +5,7 @@ import { computeKeyIdentifier } from "../../pki/x509/certificates";
 import { parseCertificate } from "../../pki/x509/parsed-certificate";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { createCoverageCheck, toCondition } from "../../shared/access/coverage";
-import { readCondition, type Entry } from "../../shared/access/gate";
+import { formatHow, readCondition, type Entry as GateEntry } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
 import { ANY_IPV4 } from "../../shared/ranges";
 import { listEntries, type NamedAuthority, type NamedRule } from "../stored-access/gate";
@@ -13,6 +13,9 @@ import type { StoredPlan } from "../upgrade-state";
 
 /** By fingerprint. `key` identifies the public key, which a renewal keeps. */
 export type Authorities = ReadonlyMap<string, NamedAuthority & { readonly key: string }>;
+
+/** A row as the plan stores it. */
+export type Entry = Omit<GateEntry, "how"> & { readonly how: string };
 
 export interface Access {
     /** Each has one `address`. Those that need a certificate have `certificate`, and the key of a CA in `authority`. */
@@ -84,7 +87,13 @@ export function describeAccess(
         split(rule.caIds).flatMap((caIds) =>
             split(rule.ipRanges).flatMap((ipRanges) =>
                 listEntries({ ...rule, caIds, ipRanges }, authorities, list).map(({ who, how, conditions }) =>
-                    toEntry(who, how, ipRanges[0], conditions.certificate, caIds.map(findKey)[0]),
+                    toEntry(
+                        who,
+                        formatHow({ who, how }),
+                        ipRanges[0],
+                        conditions.certificate,
+                        caIds.map(findKey)[0],
+                    ),
                 ),
             ),
         ),
@@ -150,7 +159,7 @@ export function readStoredAccess(stored: StoredPlan, authorities: Authorities, p
                 ),
             );
     });
-    const coverage = createCoverageCheck(entries);
+    const coverage = createCoverageCheck(entries.map((entry) => ({ ...entry, how: [] })));
     const mayHaveBeenOpen = ({ who, conditions }: Entry): boolean =>
         who === "anyone" &&
         accepted.has(readCondition(conditions.authority) ?? "") &&

@@ -110,7 +110,7 @@ export function listEntries(
     if (caIds.length === 0)
         return ipRanges.map((range) => ({
             who: range === "0.0.0.0/0" ? EVERYBODY : range,
-            how: `${BY_KEY_ALONE} (${name})`,
+            how: [[`${BY_KEY_ALONE} (${name})`]],
             conditions: { address: { within: range } },
         }));
     const entries = caIds.flatMap((id) => listCertificateEntries(rule, id, authorities.get(id), list));
@@ -136,14 +136,19 @@ function listCertificateEntries(
             acceptsCertificate(rule, item),
     );
     const admittedNames = new Set(admitted.map(({ commonName }) => commonName));
-    const byAuthority = {
-        how: `with a certificate of ${caId === "" ? "a CA that is not known yet" : `"${authority?.name ?? caId}"`}, ${from}`,
+    const byAuthority: Pick<Entry, "how" | "notAfter"> = {
+        how: [
+            [
+                `with a certificate of ${caId === "" ? "a CA that is not known yet" : `"${authority?.name ?? caId}"`}`,
+            ],
+            [from],
+        ],
         ...findEarliestEnd(authority?.notAfter),
     };
     return [
-        ...admitted.map(({ holder, commonName, notAfter, status }) => ({
+        ...admitted.map(({ holder, commonName, notAfter, status }): Entry => ({
             who: holder,
-            how: `with ${status === "current" ? "their" : "earlier"} certificates, ${from}`,
+            how: [[`with ${status === "current" ? "their" : "earlier"} certificates`], [from]],
             conditions: { certificate: { equals: commonName } },
             ...findEarliestEnd(notAfter, authority?.notAfter),
         })),

@@ -107,7 +107,7 @@ function toEntry({ key, name, isPrevious }: StoredKey, prefix: string): Entry {
             `with ${isPrevious ? "an earlier" : "a"} key of ${user}`,
             ...(expirationDate === undefined ? ["which never expires"] : []),
             ...(name === undefined ? ["as last audited"] : []),
-        ].join(", "),
+        ].map((text) => [text]),
         conditions: { accessKey: { equals: accessKeyId } },
         ...(expirationDate !== undefined && { notAfter: expirationDate }),
         isAuxiliary: true,

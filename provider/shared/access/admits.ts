@@ -2,6 +2,7 @@
 import { isRange, parseRange, rangesOverlap } from "../ranges";
 import { conditionsOverlap, createCoverageCheck, toCondition } from "./coverage";
 import { isFullyKnown, listValidEntries, type Condition, type Entry, type Gate } from "./gate";
+import { formatRight } from "./rights";
 
 /** What a caller presents, by attribute: `{ address: "10.0.4.7" }`, or `{ subject: "ada", role: "admin" }`. */
 export type Caller = Readonly<Record<string, string>>;
@@ -26,7 +27,7 @@ export function admitsCaller(gate: Gate, caller: Caller, now: Date): boolean | u
         if (conditions === undefined) return [];
         // An AWS role's policies are its rights. One that it has counts as a condition that the caller meets.
         if (caller.policy !== undefined && entry.conditions.policy === undefined) {
-            if (entry.rights?.includes(caller.policy) !== true) return [];
+            if (entry.role?.rights?.some((right) => formatRight(right) === caller.policy) !== true) return [];
             conditions.push(["policy", { like: "*" }]);
         }
         const relevant = conditions.filter(([name]) => Object.hasOwn(caller, name));

@@ -6,16 +6,17 @@ import { z } from "zod";
 import { tryParseJson } from "../json";
 import { excludeEqual } from "./compare";
 import { lastDeployerSchema } from "./deployer";
-import { gateSchema, type Gate } from "./gate";
+import type { Gate } from "./gate";
+import { storedGateSchema } from "./stored/gates";
 import { parseUrn } from "../../engine/engine-names";
 
 export const UNFINISHED_WARNING =
     "The last change of access did not finish: its update failed or was targeted, or only `pulumi refresh --run-program` has seen it. Until a `pulumi up` succeeds, the callers that it adds or removes may have access.";
 
 const gatesSchema = z.object({
-    planned: z.array(gateSchema),
+    planned: z.array(storedGateSchema),
     /** The entries that get in, or may, and that the attempt removes. */
-    removed: z.array(gateSchema),
+    removed: z.array(storedGateSchema),
 });
 
 /** The gates are JSON text, because Pulumi's SDK is slow at serialising many small values. Encrypted ones are skipped. */

@@ -1,6 +1,7 @@
 /** Compares a gate with its last finished deployment, to find who gains and who loses access. */
 import { canonicalJson } from "../canonical-json";
-import { conditionsOverlap, createCoverageCheck } from "./coverage";
+import { groupBy } from "../group-by";
+import { createCoverageCheck, listOverlapping } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
@@ -9,7 +10,8 @@ import {
     toCaller,
     toRule,
     type RightsChange,
-} from "./rights";
+} from "./entry-rights";
+import { identifyRole, subtractRights, type Role } from "./rights";
 
 export interface GateChange {
     /** The planned gate. */
@@ -76,15 +78,21 @@ export function compareGates(
  * replacement counts, because it may fail. If this returns false, `compareGates` finds no loss.
  */
 export function takesAway(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
-    const listWays = (gates: readonly Gate[]): readonly string[] =>
+    const listWays = (gates: readonly Gate[]) =>
         gates.flatMap(({ id, entries }) =>
-            entries.flatMap(({ who, conditions, rights = [], limits = [], notBefore, notAfter }) => {
-                const way = canonicalJson([id, who, conditions, limits, notBefore, notAfter]);
-                return ["", ...rights].map((right) => way + right);
-            }),
+            entries.map(({ who, conditions, role, notBefore = "", notAfter = "" }) => ({
+                key: canonicalJson([id, who, conditions, notBefore, notAfter]),
+                role,
+            })),
         );
-    const kept = new Set(listWays(planned));
-    return listWays(deployed).some((way) => !kept.has(way));
+    const kept = groupBy(listWays(planned), ({ key }) => key);
+    const includes = (next: Role | undefined, role: Role | undefined): boolean =>
+        identifyRole(next) === identifyRole(role) ||
+        (identifyRole({ limits: next?.limits }) === identifyRole({ limits: role?.limits }) &&
+            subtractRights(role?.rights, next?.rights).length === 0);
+    return listWays(deployed).some(
+        ({ key, role }) => kept.get(key)?.some((next) => includes(next.role, role)) !== true,
+    );
 }
 
 /** Returns the entries that `others` does not have with the same conditions and rights. */
@@ -108,9 +116,7 @@ export function listLockedOutPeople(
 ): readonly string[] {
     const kept = before.filter((entry) => !lost.includes(entry) && list(entry).length > 0);
     // A name also stays in use if somebody who gets in today moves under it.
-    const moved = excludeEqual(kept, after).flatMap((entry) =>
-        after.filter(({ conditions }) => conditionsOverlap(conditions, entry.conditions)),
-    );
+    const moved = excludeEqual(kept, after).flatMap((entry) => listOverlapping(after, entry.conditions));
     const [admitted, declared] = [
         new Set([...kept, ...moved].flatMap(list)),
         new Set(gate.entries.flatMap(list)),
@@ -126,7 +132,7 @@ export function listLockedOutPeople(
 /** Lists the entries that still admit somebody, but fewer callers or with fewer rights. */
 export function listReduced({ narrowed, rights }: GateChange): readonly Entry[] {
     return [
-        ...new Set([...narrowed, ...rights.filter(({ lost }) => lost.length > 0).map(({ entry }) => entry)]),
+        ...new Set([...narrowed, ...rights.filter(({ sign }) => sign === "-").map(({ entry }) => entry)]),
     ];
 }
 

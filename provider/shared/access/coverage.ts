@@ -1,5 +1,6 @@
 /** Decides whether the callers that one entry of a gate admits are also admitted by other entries. */
 import { canonicalJson } from "../canonical-json";
+import { groupBy } from "../group-by";
 import { containsRange, coversRange, isRange, parseRange, rangesOverlap } from "../ranges";
 import { listExceptions, type Condition, type Entry } from "./gate";
 import { containsPattern, parsePattern, patternsOverlap, toLiteralPattern, type Pattern } from "./patterns";
@@ -11,15 +12,47 @@ export type Coverage = "all" | "some" | "none";
 
 /** Returns a function that tells how far the entries admit the callers that meet the given conditions. */
 export function createCoverageCheck(entries: readonly Entry[]): (target: Conditions) => Coverage {
-    const all = entries.map(({ conditions }) => conditions);
     // Most entries are unchanged between two deployments, and are found here without a search.
-    const identical = new Set(all.map(canonicalJson));
+    const identical = new Set(entries.map(({ conditions }) => canonicalJson(conditions)));
     return (target) => {
         if (identical.has(canonicalJson(target))) return "all";
-        const overlapping = all.filter((conditions) => conditionsOverlap(conditions, target));
+        const overlapping = listOverlapping(entries, target).map(({ conditions }) => conditions);
         if (overlapping.length === 0) return "none";
         return coversTarget(overlapping, target) ? "all" : "some";
     };
+}
+
+/** For each attribute, the positions of a list's entries by the one value that they demand, if any. */
+const indexes = new WeakMap<
+    readonly Entry[],
+    Map<string, ReadonlyMap<string | undefined, readonly number[]>>
+>();
+
+/** Lists the entries that admit some caller who meets the conditions. The list is indexed, so it must not change. */
+export function listOverlapping(entries: readonly Entry[], target: Conditions): Entry[] {
+    const byAttribute =
+        indexes.get(entries) ?? new Map<string, ReadonlyMap<string | undefined, readonly number[]>>();
+    indexes.set(entries, byAttribute);
+    const readValue = (condition: Condition | undefined) =>
+        condition && "equals" in condition ? condition.equals : undefined;
+    const [fewest] = Object.entries(target)
+        .flatMap(([attribute, condition]) => {
+            if (!("equals" in condition)) return [];
+            const index =
+                byAttribute.get(attribute) ??
+                groupBy([...entries.keys()], (position) =>
+                    readValue(entries[position]?.conditions[attribute]),
+                );
+            byAttribute.set(attribute, index);
+            return [[index.get(condition.equals) ?? [], index.get(undefined) ?? []] as const];
+        })
+        .sort(([a, b], [c, d]) => a.length + b.length - c.length - d.length);
+    const candidates =
+        fewest
+            ?.flat()
+            .sort((a, b) => a - b)
+            .flatMap((position) => entries[position] ?? []) ?? entries;
+    return candidates.filter(({ conditions }) => conditionsOverlap(conditions, target));
 }
 
 /** Returns whether some caller meets both sets of conditions. */

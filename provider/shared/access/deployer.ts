@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { listReduced, type GateChange } from "./compare";
 import type { Entry, Gate } from "./gate";
-import { listLostRights } from "./rights";
+import { listLostRights } from "./entry-rights";
 
 /** Tells which of a gate's identities deploys. */
 export interface Deployer {

@@ -1,5 +1,6 @@
 /** Describes who gets in at a gate, such as an AWS account or Vault's API, as plain data (docs/adr/0043). */
 import { z } from "zod";
+import { roleSchema } from "./rights";
 
 const conditionSchema = z.union([
     /** Exactly this value. */
@@ -14,11 +15,15 @@ export type Condition = z.output<typeof conditionSchema>;
 /** The value of a condition that is only known as text. That text is the name of its attribute. */
 export const APPLIES = "(applies)";
 
-const entrySchema = z.object({
+/** Words for the table, such as "as role admin", and then the attributes whose conditions they describe. */
+const phraseSchema = z.tuple([z.string()], z.string());
+export type Phrase = z.output<typeof phraseSchema>;
+
+export const entrySchema = z.object({
     /** The caller's name in tables and in `protect`: a label, a subject or an ARN. */
     who: z.string(),
-    /** Completes the table's row, such as "as the role admin". Entries with the same text share a row. */
-    how: z.string(),
+    /** Completes the table's row. It is only printed, except for a phrase that repeats `who`. */
+    how: z.array(phraseSchema),
     /** Other names by which `protect` selects this entry together with others, such as the name of a role. */
     groups: z.array(z.string()).optional(),
     /** Whether `who` only repeats the name of a group, so that `protect` is satisfied by any member of that group. */
@@ -28,12 +33,8 @@ const entrySchema = z.object({
      * without one may have any value. Entries are compared only by these, so a renamed label changes nothing.
      */
     conditions: z.record(z.string(), conditionSchema),
-    /** What the caller may do once inside, such as a role's policies. Losing the last of them is losing the way in. */
-    rights: z.array(z.string()).optional(),
-    /** Rights that something else has given. The program does not lose them by leaving them out. */
-    otherRights: z.array(z.string()).optional(),
-    /** What takes rights away again, such as a permissions boundary. */
-    limits: z.array(z.string()).optional(),
+    /** What the caller gets once inside, if the gate tells. */
+    role: roleSchema.optional(),
     /** Whether the entry allows everything, and so makes up for any other rights, and any condition on `policy`. */
     hasAllRights: z.boolean().optional(),
     /** When the caller's credential becomes valid, ISO 8601. */
@@ -71,7 +72,7 @@ export const gateSchema = z.object({
 });
 export type Gate = z.output<typeof gateSchema>;
 
-const expirySchema = z.object({
+export const expirySchema = z.object({
     /** What expires, such as `the SAML signing certificate of "sso"`. */
     what: z.string(),
     /** When it stops working, ISO 8601. */
@@ -90,14 +91,26 @@ const expirySchema = z.object({
     kind: z.enum(["handover", "replaced"]).optional(),
     /** The SHA-256 fingerprint of a certificate that other components may have too. It is then listed once. */
     fingerprint: z.string().optional(),
+    /** The conditions of the entries that end with it, if they were described before the date was known. */
+    ends: z.record(z.string(), z.string()).optional(),
     /** Whether `renewal` is still necessary after another component has renewed the same certificate. */
     hasOwnStep: z.boolean().optional(),
 });
 export type Expiry = z.output<typeof expirySchema>;
 
-export const accessSchema = z.object({ gates: z.array(gateSchema), expiries: z.array(expirySchema) });
 /** A component's gates, and the credentials that expire at them. */
-export type Access = z.output<typeof accessSchema>;
+export interface Access {
+    readonly gates: Gate[];
+    readonly expiries: Expiry[];
+}
+
+export function listWords({ who, how }: Pick<Entry, "who" | "how">): readonly string[] {
+    return how.map(([text]) => text).filter((text) => text !== who);
+}
+
+export function formatHow(entry: Pick<Entry, "who" | "how">): string {
+    return listWords(entry).join(", ");
+}
 
 /** Returns the entries whose credentials are valid at the given time. */
 export function listValidEntries(gate: Gate | undefined, now: Date): readonly Entry[] {
@@ -111,6 +124,19 @@ export function listValidEntries(gate: Gate | undefined, now: Date): readonly En
 
 export function isFullyKnown(gate: Gate | undefined): boolean {
     return (gate?.unknown ?? []).length === 0;
+}
+
+/** Lists the arguments that decide who gets in or what they get, and whose values are not known. */
+export function listUnknown({ entries, unknown = [] }: Gate): readonly string[] {
+    const rights = [...new Set(entries.map(({ role }) => role))].flatMap((role) =>
+        [role?.rights ?? [], role?.limits ?? []].flat(),
+    );
+    return [
+        ...new Set([
+            ...unknown,
+            ...rights.flatMap((right) => ("name" in right ? (right.unknown ?? []) : [])),
+        ]),
+    ];
 }
 
 /** Returns the gates with each entry replaced. */

@@ -54,30 +54,34 @@ export function predatesChange(
     const isNamed = [change.deployed, change.unsettled, change.planned].some((entries) =>
         entries.some(isOwn),
     );
-    const listOnlyIn = (one: readonly Entry[], other: readonly Entry[], parts: (keyof Entry)[]): string[] => {
+    const listOnlyIn = (
+        one: readonly Entry[],
+        other: readonly Entry[],
+        select: (entry: Entry) => unknown[],
+    ): string[] => {
         const read = (entries: readonly Entry[]): ReadonlySet<string> =>
-            listWords(
-                entries
-                    .filter((entry) => !isNamed || isOwn(entry))
-                    .map((entry) => parts.map((part) => entry[part])),
-            );
+            listWords([...new Set(entries.filter((entry) => !isNamed || isOwn(entry)).flatMap(select))]);
         const others = read(other);
         return [...read(one)].filter((word) => !others.has(word));
     };
     const hasCaller = (words: string[], callers: string[]): boolean =>
         callers.some((word) => words.includes(word) && !COMMON_WORDS.test(word));
+    const selectConditions = ({ conditions }: Entry): unknown[] => [conditions];
     const before = [...change.deployed, ...change.unsettled];
-    if (hasCaller(extra, listOnlyIn(before, change.planned, ["conditions"]))) return true;
+    if (hasCaller(extra, listOnlyIn(before, change.planned, selectConditions))) return true;
     if (isWritten) return false;
     // A single value that differs has been replaced, as a name is by a transform.
-    if (wanted.size > 1 && hasCaller(missing, listOnlyIn(change.planned, change.deployed, ["conditions"])))
+    if (wanted.size > 1 && hasCaller(missing, listOnlyIn(change.planned, change.deployed, selectConditions)))
         return true;
     if (extra.length > 0) {
-        const removed = listOnlyIn(before, change.planned, ["rights", "limits"]);
+        const removed = listOnlyIn(before, change.planned, ({ role }) => [role?.rights, role?.limits]);
         return extra.every((word) => removed.includes(word));
     }
     // What a deleted grant allows may be moving to this one, even within an unchanged gate.
-    const moving = change.deleted.length === 0 ? [] : listOnlyIn(change.planned, change.deployed, ["rights"]);
+    const moving =
+        change.deleted.length === 0
+            ? []
+            : listOnlyIn(change.planned, change.deployed, ({ role }) => [role?.rights]);
     const deleted = listWords(change.deleted.map(({ policy }) => policy));
     return missing.some((word) => moving.includes(word) || deleted.has(word));
 }

@@ -1,7 +1,7 @@
 /** Decides whether a caller that `protect` lists keeps access through a change of a gate. */
 import { conditionsOverlap, coversAttribute, createCoverageCheck, toCondition } from "./coverage";
 import type { Condition, Entry } from "./gate";
-import { findLostRights, withoutPolicy } from "./rights";
+import { findLostRights, withoutPolicy } from "./entry-rights";
 import { canonicalJson } from "../canonical-json";
 
 /** A gate's valid entries before and after a change. */

@@ -4,13 +4,15 @@ import { storeInputs } from "../stored-inputs";
 import { HINTS_INPUT } from "../../engine/engine-names";
 import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
-import { accessSchema } from "./gate";
 
-export const accessRecordSchema = z.object({
+/** The stored inputs of releases up to 0.6.0 have an object in its place. */
+const textSchema = z.union([z.string(), z.record(z.string(), z.unknown())], "Give JSON text.");
+
+const accessRecordSchema = z.object({
     componentType: z.string(),
     componentName: z.string(),
-    access: accessSchema,
-    secretAccess: accessSchema.optional(),
+    access: textSchema,
+    secretAccess: textSchema.optional(),
     secretRevision: z.number().optional(),
     attempt: z.number().optional(),
     history: z.string().optional(),

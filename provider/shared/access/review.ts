@@ -19,7 +19,7 @@ import { keepsWholeWay, type GateEntries, checkProtection, type Protection } fro
 import { formatItems, formatGateChange, formatNames, formatUnprotectedWarning } from "./text";
 import { computeLockoutToken, confirmsLosses } from "./confirmation";
 import { formatConfirmedRemovals, type Removal } from "./removals";
-import { toCaller, toRule } from "./rights";
+import { toCaller, toRule } from "./entry-rights";
 import { isRange } from "../ranges";
 import { CONFIRMED_LOCKOUT, formatParagraph } from "./table";
 
@@ -270,7 +270,7 @@ function formatNarrowingWarning(
 function formatNoRightsWarning(change: GateChange): readonly string[] {
     const affected = new Set([...change.lost, ...listReduced(change)]);
     const whole = change.before.filter((entry) => entry.isAuxiliary !== true && !affected.has(entry));
-    const hasRights = ({ rights }: Entry): boolean => rights?.length !== 0;
+    const hasRights = ({ role }: Entry): boolean => role?.rights?.length !== 0;
     if (whole.length === 0 || whole.some(hasRights) || ![...affected].some(hasRights)) return [];
     return [
         `This change may lock everybody out of ${change.gate.title}. It leaves access unchanged only for ${formatNames(whole)}, for whom the program declares no policy that allows anything. Before you deploy, check that a policy is attached elsewhere.`,

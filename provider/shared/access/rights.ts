@@ -1,123 +1,184 @@
-/** Compares what entries allow. Rights are compared as texts with wildcards: nothing here evaluates a policy. */
+/** Describes what callers may do once they are in, and compares it. Nothing here evaluates a policy. */
+import { createHash } from "node:crypto";
+import { z } from "zod";
 import { canonicalJson } from "../canonical-json";
-import { conditionsOverlap, createCoverageCheck } from "./coverage";
-import type { Entry } from "./gate";
+import { groupBy, sortBy, sortDistinct } from "../group-by";
 import { matchesAny } from "./patterns";
 
-/** Returns the entry as a caller who must still get in: one who has rights needs to keep some. */
-export function toCaller(entry: Entry): Entry {
-    if (entry.rights === undefined) return entry;
-    const hasRights = { equals: String(entry.rights.length > 0) };
-    return { ...entry, conditions: { ...entry.conditions, hasRights } };
-}
+/** A statement of an IAM policy: each of the actions on each of the resources. */
+const statementSchema = z.object({
+    actions: z.array(z.string()),
+    resources: z.array(z.string()),
+    /** Its further parts, such as `Condition`. Records of releases up to 0.6.0 have only their digest. */
+    proviso: z.object({ digest: z.string(), parts: z.record(z.string(), z.unknown()) }).optional(),
+});
+export type Statement = z.output<typeof statementSchema>;
 
-/** Returns the entry as a rule that admits callers. Without rights, it is no way in for one who had some. */
-export function toRule(entry: Entry): Entry {
-    if (entry.rights?.length === 0) return toCaller(entry);
-    return entry.hasAllRights === true ? withoutPolicy(entry) : entry;
-}
+/** What is only known by its name, such as a managed policy or a boundary. */
+const namedSchema = z.object({
+    name: z.string(),
+    /** The argument that it comes from, if its value is not known yet, or secret. */
+    unknown: z.string().optional(),
+});
 
-/** Vault's gates have an entry for each policy of a caller. Without that condition, those entries are equal. */
-export function withoutPolicy(entry: Entry): Entry {
-    const { policy: _policy, ...conditions } = entry.conditions;
-    return { ...entry, conditions };
-}
+const rightSchema = z.union([statementSchema, namedSchema]);
+export type Right = z.output<typeof rightSchema>;
 
-/** Returns a text that is equal for entries that admit the same callers with the same rights, for as long. */
-export function identifyEntry({ conditions, rights = [], limits = [], notAfter }: Entry): string {
-    return canonicalJson([conditions, rights, limits, notAfter]);
-}
+export const roleSchema = z.object({
+    /** What its callers may do. Losing the last right is losing the way in. Undefined if the gate does not tell. */
+    rights: z.array(rightSchema).optional(),
+    /** Rights that something else has given. The program does not lose them by leaving them out. */
+    otherRights: z.array(rightSchema).optional(),
+    /** What takes rights away again, such as a denial or a permissions boundary. */
+    limits: z.array(rightSchema).optional(),
+});
+/** What callers get. All entries of one role refer to the same object, so it is held and compared once. */
+export type Role = z.output<typeof roleSchema>;
 
-export interface RightsChange {
-    /** Today's entry. It is secret if its successor is. */
-    readonly entry: Entry;
-    readonly lost: readonly string[];
-    readonly gained: readonly string[];
-}
-
-/** Finds what an entry's callers lose, by the planned entry that admits them for longest, if there is one. */
-export function findLostRights(entry: Entry, after: readonly Entry[]): RightsChange | undefined {
-    const [next] = listOverlapping(entry, after).sort((a, b) => readEnd(b) - readEnd(a));
-    if (next === undefined) return undefined;
-    return toChange(entry, next, "lost", [
-        ...listLostRights(entry, next),
-        ...(readEnd(next) < readEnd(entry) ? [`after ${String(next.notAfter)}`] : []),
-    ]);
-}
-
-/** Finds what an entry's callers gain by each added entry, unless another of today's gives them that already. */
-export function findGainedRights(
-    entry: Entry,
-    added: readonly Entry[],
-    before: readonly Entry[],
-): RightsChange[] {
-    return listOverlapping(entry, added).flatMap((next) => {
-        const givesAsMuch = (other: Entry): boolean =>
-            listGainedRights(other, next).length === 0 &&
-            [entry, next].some(({ conditions }) => createCoverageCheck([other])(conditions) === "all");
-        if (listOverlapping(next, before).some(givesAsMuch)) return [];
-        return toChange(entry, next, "gained", listGainedRights(entry, next)) ?? [];
+/**
+ * Returns the rights in a form that does not depend on their order, or on how they are divided into statements: each
+ * action has all its resources in one statement.
+ */
+export function normalizeRights(rights: readonly Right[]): Right[] {
+    const named = new Map(
+        rights.flatMap((right) => ("name" in right ? [[identifyRight(right), right] as const] : [])),
+    );
+    const statements = [
+        ...groupBy(rights.filter(isStatement), ({ proviso }) => proviso?.digest).values(),
+    ].flatMap((group) => {
+        const merged = splitActions(
+            group.flatMap(({ actions }) => actions),
+            group,
+            (statement) => {
+                const own = new Set(statement.actions);
+                return (action) => own.has(action);
+            },
+        ).map(({ actions, matches }) => ({
+            actions,
+            resources: sortDistinct(matches.flatMap(({ resources }) => resources)),
+        }));
+        return [...groupBy(merged, ({ resources }) => canonicalJson(resources)).values()].map((same) => ({
+            actions: sortDistinct(same.flatMap(({ actions }) => actions)),
+            resources: same[0]?.resources ?? [],
+            ...(group[0]?.proviso && { proviso: group[0].proviso }),
+        }));
     });
+    return sortBy<Right>([...named.values(), ...statements], (right) =>
+        "name" in right ? [right.name] : [String(right.actions), right.proviso?.digest],
+    );
 }
 
-function listGainedRights(entry: Entry, next: Entry): readonly string[] {
-    const rights = subtract(subtract(next.rights, entry.rights), entry.otherRights);
-    return [
-        ...rights,
-        // IAM's conditions and exceptions follow " with". No row shows the loss of a right that a wider one includes.
-        ...subtract(entry.rights, next.rights)
-            .filter((right) => right.includes(" with ") && isImplied(right, rights))
-            .map((right) => `no longer only ${right}`),
-        ...subtract(entry.limits, next.limits).map((limit) => `no longer limited by ${limit}`),
-        ...(readEnd(next) > readEnd(entry)
-            ? [`also after ${String(entry.notAfter)}, until ${next.notAfter ?? "it is revoked"}`]
-            : []),
-    ];
+/** Groups actions by the statements that they match. */
+function splitActions(
+    actions: readonly string[],
+    statements: readonly Statement[],
+    createTest: (statement: Statement) => (action: string) => boolean,
+): readonly { readonly actions: readonly string[]; readonly matches: readonly Statement[] }[] {
+    const tests = statements.map(createTest);
+    const byMatches = groupBy([...new Set(actions)], (action) =>
+        tests.map((test) => Number(test(action))).join(""),
+    );
+    return [...byMatches].map(([flags, own]) => ({
+        actions: own,
+        matches: statements.filter((_statement, index) => flags[index] === "1"),
+    }));
 }
 
-function toChange(
-    entry: Entry,
-    next: Entry,
-    part: "lost" | "gained",
-    names: readonly string[],
-): RightsChange | undefined {
-    if (names.length === 0) return undefined;
-    return {
-        entry: next.isSecret === true ? { ...entry, isSecret: true } : entry,
-        lost: [],
-        gained: [],
-        [part]: names,
+/**
+ * Returns the parts of `rights` that `others` does not have.
+ * @param match "implied" also leaves out what a wider pattern includes, or a statement without a condition
+ */
+export function subtractRights(
+    rights: readonly Right[] = [],
+    others: readonly Right[] = [],
+    match: "same" | "implied" = "same",
+): Right[] {
+    const known = new Set(others.map(identifyRight));
+    const createTest = (patterns: readonly string[]): ((item: string) => boolean) => {
+        const [exact, wide] = [
+            new Set(patterns),
+            patterns.filter((each) => match === "implied" && /[*?]/.test(each)),
+        ];
+        return (item) => exact.has(item) || matchesAny(wide, item);
     };
+    // IAM ignores the case of actions.
+    const testActions = ({ actions }: Statement) => {
+        const test = createTest(actions.map((action) => action.toLowerCase()));
+        return (action: string) => test(action.toLowerCase());
+    };
+    const rest = rights.flatMap((right): Right[] => {
+        if (known.has(identifyRight(right))) return [];
+        if ("name" in right) return [right];
+        const candidates = others
+            .filter(isStatement)
+            .filter(
+                ({ proviso }) =>
+                    proviso?.digest === right.proviso?.digest || (match === "implied" && !proviso),
+            );
+        return splitActions(right.actions, candidates, testActions).flatMap(({ actions, matches }) => {
+            const isCovered = createTest(matches.flatMap(({ resources }) => resources));
+            const resources = right.resources.filter((resource) => !isCovered(resource));
+            return resources.length === 0 ? [] : { ...right, actions: [...actions], resources };
+        });
+    });
+    return normalizeRights(rest);
 }
 
-function listOverlapping(entry: Entry, others: readonly Entry[]): Entry[] {
-    return others.filter(({ conditions }) => conditionsOverlap(conditions, entry.conditions));
+export function isStatement(right: Right): right is Statement {
+    return "actions" in right;
 }
 
-function readEnd({ notAfter = "9999" }: Entry): number {
-    return Date.parse(notAfter);
+function identifyRight(right: Right): string {
+    return canonicalJson(
+        "name" in right
+            ? [right.name, right.unknown !== undefined]
+            : [right.actions, right.resources, right.proviso?.digest ?? ""],
+    );
 }
 
-/** Lists the rights that `next` lacks, and the limits that only it has. */
-export function listLostRights(entry: Entry, next: Entry): readonly string[] {
-    return [
-        ...(next.hasAllRights === true
-            ? []
-            : subtract(entry.rights, next.rights).filter((right) => !isImplied(right, next.rights))),
-        ...subtract(next.limits, entry.limits).map((limit) => `limited by ${limit}`),
-    ];
+const digests = new WeakMap<Role, string>();
+
+/** Returns a text that is equal for roles with the same rights and limits. */
+export function identifyRole(role: Role | undefined): string {
+    if (!role?.rights?.length && !role?.limits?.length) return "";
+    const digest =
+        digests.get(role) ??
+        createHash("sha256")
+            .update(
+                String([role.rights, role.limits].map((list = []) => canonicalJson(list.map(identifyRight)))),
+            )
+            .digest("base64");
+    digests.set(role, digest);
+    return digest;
 }
 
-function subtract(items: readonly string[] = [], others: readonly string[] = []): readonly string[] {
-    const known = new Set(others.map(normalizeRight));
-    return items.filter((item) => !known.has(normalizeRight(item)));
+const DENYING_NAME = /^(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll$/;
+
+/** A role that is denied everything has no rights, whatever its other policies allow. */
+export function applyTotalDenial(role: Role): Role {
+    const deniesAll = (limit: Right): boolean =>
+        "name" in limit ? DENYING_NAME.test(limit.name) : isAboutEverything(limit, ["*", "*:*"]);
+    return role.limits?.some(deniesAll) === true ? { ...role, rights: [] } : role;
 }
 
-function isImplied(right: string, rights: readonly string[] = []): boolean {
-    return matchesAny(rights.map(normalizeRight), normalizeRight(right));
+export function isAboutEverything({ actions, resources, proviso }: Statement, everyAction = ["*"]): boolean {
+    return (
+        proviso === undefined &&
+        resources.includes("*") &&
+        actions.some((action) => everyAction.includes(action))
+    );
 }
 
-/** IAM ignores the case of the action in `<action> on <resource>`. */
-function normalizeRight(right: string): string {
-    return right.replace(/\S+(?= on )/, (action) => action.toLowerCase());
+/** @param unknownText stands for a value that is not known */
+export function formatRight(right: Right, unknownText = "an output"): string {
+    if ("name" in right) return right.unknown === undefined ? right.name : `${right.name} (${unknownText})`;
+    const { actions, resources, proviso } = right;
+    const parts = Object.entries(proviso?.parts ?? {}).map(
+        ([key, value]) => `${key} ${value === null ? String(proviso?.digest) : canonicalJson(value)}`,
+    );
+    return `${actions.join(" and ")} on ${resources.join(" and ")}${parts.length === 0 ? "" : ` with ${parts.join(" and ")}`}`;
+}
+
+export function formatLimit(limit: Right, unknownText?: string): string {
+    return `${isStatement(limit) ? "a denial of " : ""}${formatRight(limit, unknownText)}`;
 }

@@ -1,9 +1,20 @@
 /** Lists the differences between two versions of a gate as rows, each with the values that differ. */
-import { toShortLine } from "../text/one-line";
+import { groupBy } from "../group-by";
+import { sanitizeLine, toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import { excludeEqual, type GateChange } from "./compare";
-import { conditionsOverlap, createCoverageCheck } from "./coverage";
-import { APPLIES, isFullyKnown, listExceptions, readCondition, type Entry } from "./gate";
+import { conditionsOverlap, createCoverageCheck, listOverlapping } from "./coverage";
+import { compareRoles } from "./entry-rights";
+import {
+    APPLIES,
+    formatHow,
+    isFullyKnown,
+    listExceptions,
+    listWords,
+    readCondition,
+    type Entry,
+} from "./gate";
+import { identifyRole } from "./rights";
 import { LINE_WIDTH } from "./table";
 
 export interface Row {
@@ -15,25 +26,14 @@ export interface Row {
     readonly isRemainder?: boolean;
 }
 
-/** The attributes that gates put into words in `how`, and that would only be repeated. */
-const WORDED_ATTRIBUTES = [
-    "address",
-    "authority",
-    "caller",
-    "droppedExclusions",
-    "excludedAddresses",
-    "hasSessionTags",
-    "isEncrypted",
-    "mfa",
-    "policy",
-    "session",
-];
-/** What it means that an entry lacks one of those, for which `how` has no words. */
+/** What it means that an entry lacks a condition, unless it has its own words for that. */
 const UNRESTRICTED = new Map([
     ["address", "from anywhere"],
     ["session", "for any command"],
 ]);
 const SHORT_DIGEST_LENGTH = 8;
+/** A row is true beside any counterpart. The nearest only makes it shorter. */
+const MAX_CANDIDATES = 256;
 
 /**
  * Lists the losses, then the gains.
@@ -42,39 +42,41 @@ const SHORT_DIGEST_LENGTH = 8;
 export function listRows(change: GateChange, unsettled: readonly Entry[] = []): readonly Row[] {
     const { gate, before, after, lost, narrowed, gained, rights } = change;
     const [removed, added] = [excludeEqual(before, after), excludeEqual(after, before)];
+    const isGain = new Set(gained);
     const remainders = added.filter(
-        (entry) =>
-            !gained.includes(entry) &&
-            narrowed.some(({ conditions }) => conditionsOverlap(conditions, entry.conditions)),
+        (entry) => !isGain.has(entry) && listOverlapping(narrowed, entry.conditions).length > 0,
     );
     const common = before.length === 0 ? [] : listCommonWords([...before, ...after, ...unsettled]);
-    const toRow = (sign: Row["sign"], entry: Entry, others: readonly Entry[], ...notes: string[]): Row => ({
-        sign,
-        entry,
-        who: entry.who,
-        details: [...describeEntry(entry, findCounterpart(entry, others), common), ...notes],
-    });
-    const toRightsRows = (sign: Row["sign"], part: "lost" | "gained"): Row[] =>
+    const toRows = (
+        sign: Row["sign"],
+        entries: readonly Entry[],
+        others: readonly Entry[],
+        listNotes?: (entry: Entry) => readonly string[],
+    ): Row[] => {
+        const findCounterpart = createCounterpartSearch(entries.length === 0 ? [] : others);
+        return entries.map((entry) => ({
+            sign,
+            entry,
+            who: entry.who,
+            details: [...describeEntry(entry, findCounterpart(entry), common), ...(listNotes?.(entry) ?? [])],
+        }));
+    };
+    const toRightsRows = (wanted: Row["sign"]): Row[] =>
         rights
-            .filter((each) => each[part].length > 0)
-            .map(({ entry, [part]: names }) => ({
-                sign,
-                entry,
-                who: nameRole(entry),
-                details: names.map(shortenRight),
-            }));
+            .filter(({ sign }) => sign === wanted)
+            .map((each) => ({ ...each, who: nameRole(each.entry), details: each.details.map(shortenRight) }));
     const coverage = createCoverageCheck(after);
     const leftovers = excludeEqual(unsettled, [...before, ...after]).filter(
-        ({ conditions, rights: own }) => own !== undefined || coverage(conditions) !== "all",
+        ({ conditions, role }) => role?.rights !== undefined || coverage(conditions) !== "all",
     );
     const doubt = isFullyKnown(gate) ? [] : ["perhaps"];
     return [
-        ...[...lost, ...narrowed].map((entry) => toRow("-", entry, [...added, ...after], ...doubt)),
-        ...toRightsRows("-", "lost"),
-        ...leftovers.map((entry) => toRow("-", entry, [], "left by an unfinished update")),
-        ...remainders.map((entry) => ({ ...toRow("+", entry, narrowed), isRemainder: true })),
-        ...gained.map((entry) => toRow("+", entry, [...removed, ...before], ...listWidened(entry, removed))),
-        ...toRightsRows("+", "gained"),
+        ...toRows("-", [...lost, ...narrowed], [...added, ...after], () => doubt),
+        ...toRightsRows("-"),
+        ...toRows("-", leftovers, [], () => ["left by an unfinished update"]),
+        ...toRows("+", remainders, narrowed).map((row) => ({ ...row, isRemainder: true })),
+        ...toRows("+", gained, [...removed, ...before], (entry) => listWidened(entry, removed)),
+        ...toRightsRows("+"),
     ];
 }
 
@@ -82,7 +84,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
 export function formatDiff(rows: readonly Row[]): readonly string[] {
     const merged = new Map<string, { sign: string; details: string; names: Set<string> }>();
     for (const { sign, entry, who, details: parts } of rows) {
-        const details = entry.isSecret === true ? "" : parts.map(shortenAlternatives).join(", ");
+        const details = entry.isSecret === true ? "" : parts.map(sanitizeLine).join(", ");
         const row = merged.get(sign + details) ?? { sign, details, names: new Set() };
         row.names.add(entry.isSecret === true ? "[secret]" : toShortLine(who));
         merged.set(sign + details, row);
@@ -95,21 +97,27 @@ export function formatDiff(rows: readonly Row[]): readonly string[] {
     });
 }
 
-/** Lists the parts of `how` that all entries share, such as the issuer. The first part is always printed. */
+/** Lists the phrases that all entries share, such as the issuer. The first one is always printed. */
 function listCommonWords(entries: readonly Entry[]): readonly string[] {
-    const [first = [], ...others] = entries.map(({ how }) => how.split(", "));
+    const [first = [], ...others] = entries.map(listWords);
     return first.slice(1).filter((part) => others.every((parts) => parts.includes(part)));
 }
 
-/** Finds the entry that is most like this one, among those with the same name or in the same group. */
-function findCounterpart(entry: Entry, others: readonly Entry[]): Entry | undefined {
+/** Returns a function that finds the most similar entry, among those with the same name or the same words. */
+function createCounterpartSearch(others: readonly Entry[]): (entry: Entry) => Entry | undefined {
     const visible = others.filter(({ isSecret }) => isSecret !== true);
-    const named = visible.filter(({ who }) => who === entry.who);
-    const candidates = named.length > 0 ? named : visible.filter(({ how }) => how === entry.how);
-    const ofSameRole = candidates.filter((other) => !listDifferences(entry, other).includes("role"));
-    return (ofSameRole.length > 0 ? ofSameRole : candidates)
-        .map((other) => ({ other, distance: listDifferences(entry, other).length }))
-        .sort((a, b) => a.distance - b.distance)[0]?.other;
+    const keys = [({ who }: Entry): string => who, formatHow].flatMap((getKey) => [
+        (entry: Entry): string => JSON.stringify([getKey(entry), entry.conditions.role]),
+        getKey,
+    ]);
+    const indexes = keys.map((getKey) => ({ getKey, groups: groupBy(visible, getKey) }));
+    return (entry) =>
+        indexes
+            .map(({ getKey, groups }) => groups.get(getKey(entry)))
+            .find((candidates) => candidates !== undefined)
+            ?.slice(0, MAX_CANDIDATES)
+            .map((other) => ({ other, distance: listDifferences(entry, other).length }))
+            .sort((a, b) => a.distance - b.distance)[0]?.other;
 }
 
 function listDifferences({ conditions: a }: Entry, { conditions: b }: Entry): readonly string[] {
@@ -123,19 +131,18 @@ function describeEntry(
     counterpart: Entry | undefined,
     common: readonly string[],
 ): readonly string[] {
-    const words = entry.how.split(", ").filter((part) => part !== "" && !common.includes(part));
-    const shared = [counterpart?.who, ...(counterpart?.how.split(", ") ?? [])];
-    const own = [entry.who, ...words].filter((part) => !shared.includes(part));
-    const shown = new Set(own.flatMap((part) => [part, ...part.split(" ")]));
+    const words = listWords(entry).filter((text) => !common.includes(text));
     const values = (counterpart === undefined ? [] : listDifferences(entry, counterpart)).flatMap((name) => {
-        const value = shortenDigests(readCondition(entry.conditions[name]) ?? "(any)") || "(none)";
+        const value = readCondition(entry.conditions[name]);
         if (readCondition(counterpart?.conditions[name]) === APPLIES) return `without ${name}`;
-        const unrestricted = name in entry.conditions ? undefined : UNRESTRICTED.get(name);
-        if (unrestricted !== undefined) return entry.how.includes(unrestricted) ? [] : unrestricted;
-        const isWorded = WORDED_ATTRIBUTES.includes(name) && entry.how !== counterpart?.how;
-        return isWorded || value === APPLIES || shown.has(value.replace(/^\?\*$/, "*"))
-            ? []
-            : `${name} ${value}`;
+        const unrestricted = value === undefined ? UNRESTRICTED.get(name) : undefined;
+        if (unrestricted !== undefined) return words.includes(unrestricted) ? [] : unrestricted;
+        const isShown =
+            value === APPLIES ||
+            (value === entry.who && value !== counterpart?.who) ||
+            hasOwnPhrase(entry, counterpart, name) ||
+            (value === "false" && hasOwnPhrase(counterpart, entry, name));
+        return isShown ? [] : `${name} ${shortenDigests(value ?? "(any)") || "(none)"}`;
     });
     const admitted = Object.entries(counterpart?.conditions ?? {}).flatMap(([name, condition]) =>
         listExceptions(condition)
@@ -143,11 +150,10 @@ function describeEntry(
             .map((like) => `including ${like}`),
     );
     const hasSameRights =
-        counterpart?.who === entry.who &&
-        String(describeRights(counterpart)) === String(describeRights(entry));
+        counterpart?.who === entry.who && identifyRole(counterpart.role) === identifyRole(entry.role);
     const isStripped =
         !hasSameRights &&
-        counterpart?.rights?.length === 0 &&
+        counterpart?.role?.rights?.length === 0 &&
         listDifferences(entry, counterpart).length === 0;
     return [
         ...words,
@@ -155,39 +161,48 @@ function describeEntry(
         ...admitted,
         ...(hasSameRights ? [] : describeRights(entry)),
         ...(isStripped
-            ? [counterpart.limits === undefined ? "and is left without any policy" : "and is allowed nothing"]
+            ? [
+                  counterpart.role?.limits === undefined
+                      ? "and is left without any policy"
+                      : "and is allowed nothing",
+              ]
             : []),
     ];
+}
+
+/** Returns whether an entry describes an attribute in words that the other does not have. */
+function hasOwnPhrase(entry: Entry | undefined, other: Entry | undefined, attribute: string): boolean {
+    const known = other?.how.map(([text]) => text) ?? [];
+    return entry?.how.some(([text, ...about]) => about.includes(attribute) && !known.includes(text)) === true;
 }
 
 /** Names the restrictions of the removed entries that this one includes, in their own words. */
 function listWidened(entry: Entry, removed: readonly Entry[]): readonly string[] {
     const coverage = createCoverageCheck([entry]);
-    const words = entry.how.split(", ");
-    const parts = removed
-        .filter(({ conditions }) => conditionsOverlap(entry.conditions, conditions))
+    const words = listWords(entry);
+    const parts = listOverlapping(removed, entry.conditions)
         .filter(({ conditions, isSecret }) => isSecret !== true && coverage(conditions) === "all")
-        .flatMap(({ how, conditions }) => [
+        .flatMap(({ who, how, conditions }) => {
             // `describeEntry` names the conditions that are texts, and the exceptions from a pattern.
-            ...how
-                .split(", ")
-                .filter(
-                    (part) =>
-                        !words.includes(part) && !(part in conditions) && !/^except |^\S+ \*( |$)/.test(part),
+            const isNamed = (name: string): boolean =>
+                [APPLIES, "*", "?*", who].includes(readCondition(conditions[name]) ?? "");
+            const isPresent = (all: Entry["conditions"], name: string): boolean =>
+                readCondition(all[name]) === "?*";
+            return [
+                ...how.flatMap(([text, ...about]) =>
+                    text === who || words.includes(text) || about.some(isNamed) ? [] : text,
                 ),
-            ...Object.keys(conditions)
-                .filter(
-                    (name) =>
-                        readCondition(conditions[name]) === "?*" &&
-                        readCondition(entry.conditions[name]) !== "?*",
-                )
-                .map((name) => `with the claim ${name}`),
-        ]);
+                ...Object.keys(conditions)
+                    .filter((name) => isPresent(conditions, name) && !isPresent(entry.conditions, name))
+                    .map((name) => `with the claim ${name}`),
+            ];
+        });
     return [...new Set(parts)].map((part) => `no longer only ${part}`);
 }
 
-function describeRights({ rights = [], limits = [] }: Entry): readonly string[] {
-    return [...rights, ...limits.map((limit) => `limited by ${limit}`)].map(shortenRight);
+function describeRights({ role }: Entry): readonly string[] {
+    const { gains, addedLimits } = compareRoles(undefined, role);
+    return [...gains, ...addedLimits].map(shortenRight);
 }
 
 /** Rights belong to a role, so their change is shown once, and not for each of its subjects. */
@@ -198,11 +213,6 @@ function nameRole({ who, conditions }: Entry): string {
 
 function shortenRight(right: string): string {
     return right.replace(/arn:[\w-]+:iam::aws:policy\//, "");
-}
-
-/** The gain may be the last of many alternatives. */
-function shortenAlternatives(part: string): string {
-    return part.split(" or ").map(toShortLine).join(" or ");
 }
 
 function shortenDigests(value: string): string {

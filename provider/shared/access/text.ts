@@ -2,7 +2,7 @@
 import { joinNames, joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import type { GateChange } from "./compare";
-import { isFullyKnown, type Entry } from "./gate";
+import { formatHow, listUnknown, type Entry } from "./gate";
 import { formatHeading, formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
 import { formatDiff, listRows, type Row } from "./rows";
 
@@ -13,7 +13,8 @@ import { formatDiff, listRows, type Row } from "./rows";
 export function formatGateChange(change: GateChange, unsettled: readonly Entry[] = []): string | undefined {
     const { gate, before, after } = change;
     const rows = listRows(change, unsettled);
-    if (isFullyKnown(gate) && rows.length === 0) return undefined;
+    const unknown = listUnknown(gate);
+    if (unknown.length + rows.length === 0) return undefined;
     const listCallers = (wanted: Row["sign"]): ReadonlySet<string> =>
         new Set(
             rows
@@ -29,7 +30,7 @@ export function formatGateChange(change: GateChange, unsettled: readonly Entry[]
     return [
         formatHeading(gate.title, { losses: losers.size, gains: gainers.size, unchanged: unchanged.size }),
         ...formatDiff(rows),
-        ...paragraph("Not known yet:", gate.unknown),
+        ...paragraph("Not known yet:", unknown),
         ...paragraph(
             "Credentials that are not valid today:",
             invalid.length === 0 ? [] : [formatNames(invalid)],
@@ -51,9 +52,9 @@ export function formatGains(
     if (gains.length + unknown.length === 0) return undefined;
     const rows = gains.map(({ who, how }): Row => ({
         sign: "+",
-        entry: { who, how, conditions: {} },
+        entry: { who, how: [], conditions: {} },
         who,
-        details: how.split(", "),
+        details: [how],
     }));
     const counts = { losses: 0, gains: new Set(gains.map(({ who }) => who)).size };
     const doubt = unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`);
@@ -66,8 +67,8 @@ function identifyCaller({ who, conditions }: Entry): string {
 }
 
 /** Returns the printable parts of an entry. */
-export function toRow({ who, how, isSecret }: Entry): AccessEntry {
-    return isSecret === true ? { who: "[secret]", how: "" } : { who, how };
+export function toRow(entry: Entry): AccessEntry {
+    return entry.isSecret === true ? { who: "[secret]", how: "" } : { who: entry.who, how: formatHow(entry) };
 }
 
 /** Lists the entries' names for use in a sentence. */

@@ -88,7 +88,7 @@ function listEntries(
         return commonNames.map((commonName) => ({
             ...shared,
             who: commonName,
-            how: `as ${name}, certified by ${formatAuthority(certificate)}`,
+            how: [[`as ${name}`], [`certified by ${formatAuthority(certificate)}`, "authority"]],
             conditions: {
                 authority: { equals: identifyAuthority(certificate) },
                 subject: { equals: commonName },
@@ -103,7 +103,10 @@ function listEntries(
         authority: { equals: issuer === undefined ? `issuer of ${fingerprint}` : identifyAuthority(issuer) },
         subject: { equals: secondName === undefined ? commonName : "" },
     };
-    const how = `with the certificate ${fingerprint.slice(0, 8)}, until ${shared.notAfter.slice(0, 10)}`;
+    const how: Entry["how"] = [
+        [`with the certificate ${fingerprint.slice(0, 8)}`, "certificate", "authority"],
+        [`until ${shared.notAfter.slice(0, 10)}`],
+    ];
     return [{ ...shared, who: name, isNamedAfterGroup: true, how, conditions }];
 }
 
@@ -217,10 +220,10 @@ function describeNodes(vault: string, value: unknown): Access {
     if (node === undefined) return { gates: [{ ...gate, unknown: ["`node`"] }], expiries: [] };
     const authorities = parseBundle(node.authorityPem);
     const entries = authorities.flatMap((authority) =>
-        node.dnsNames.map((dnsName) => ({
+        node.dnsNames.map((dnsName): Entry => ({
             ...formatValidity(authority),
             who: dnsName,
-            how: `certified by ${formatAuthority(authority)}`,
+            how: [[`certified by ${formatAuthority(authority)}`, "authority"]],
             groups: ["nodes"],
             conditions: { authority: { equals: identifyAuthority(authority) }, dnsName: { equals: dnsName } },
         })),

@@ -6,7 +6,6 @@ import { promisify } from "node:util";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { admitsCaller } from "../../../provider/shared/access/admits";
-import { accessRecordSchema } from "../../../provider/shared/access/record";
 import { ADMINISTRATOR_POLICY, POLICIES } from "../../../provider/vault/initialization/policies";
 import type { VaultAccessArgs, VaultOidcArgs } from "../../../sdk/vault";
 import type { EngineStack } from "../../../tools/pulumi/engine";
@@ -30,6 +29,7 @@ import { buildRealm, CLIENT, PASSWORD } from "../../support/vault/vault-access-r
 import { VaultApi } from "../../support/vault/vault-api";
 import { readLockoutToken } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
+import { readAccess } from "../../support/shared/access";
 
 const UI_CALLBACK = `${PUBLIC_ADDRESS}/ui/vault/auth/oidc/oidc/callback`;
 const REDIRECT_URIS = ["http://localhost:8250/oidc/callback", UI_CALLBACK];
@@ -108,7 +108,7 @@ describe("people's sign-in through VaultAccess", function () {
             }
             async function isRecorded(caller: Record<string, string>) {
                 const record = (await exportResources(stack)).find(({ name }) => name === "access-access");
-                const { gates } = accessRecordSchema.pick({ access: true }).parse(record?.outputs).access;
+                const { gates } = readAccess(record?.outputs);
                 return gates.some((gate) => admitsCaller(gate, caller, new Date()));
             }
 

@@ -4,7 +4,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { admitsCaller } from "../../../provider/shared/access/admits";
-import { accessRecordSchema } from "../../../provider/shared/access/record";
 import type { VaultPkiArgs } from "../../../sdk/vault";
 import type { EngineStack, RunResult } from "../../../tools/pulumi/engine";
 import { findOpenBao } from "../../../tools/services/vault/programs";
@@ -16,6 +15,7 @@ import { InterceptingProxy } from "../../support/vault/proxy";
 import { VaultApi } from "../../support/vault/vault-api";
 import { outputOf, readLockoutToken, vaultPkiProgram } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
+import { readAccess } from "../../support/shared/access";
 
 const [FIRST, SECOND, THIRD] = ["127.0.1.0/24", "127.0.2.0/24", "127.0.3.0/24"];
 /** One address in each of the ranges. */
@@ -52,9 +52,7 @@ describe("VaultPki against lock-outs", function () {
     }
     async function readRecord() {
         const { resources } = stateSchema.parse((await stack.exportState()).deployment);
-        return accessRecordSchema
-            .pick({ access: true })
-            .parse(resources.find(({ urn }) => urn.endsWith("::pki-access"))?.outputs).access;
+        return readAccess(resources.find(({ urn }) => urn.endsWith("::pki-access"))?.outputs);
     }
     const signIn = (authMount = "approle"): Promise<boolean[]> =>
         Promise.all(

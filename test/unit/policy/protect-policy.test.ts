@@ -14,7 +14,11 @@ describe.each(["pulumi-nodejs:dynamic/", "portcullis:"])("%s", (prefix) => {
     test.each<[string, PlainObject, string | undefined]>([
         ["shared:AccessRecord", { ...RECORD, protectedCount: 0 }, 'VaultCluster "main"'],
         ["shared:AccessRecord", { ...RECORD, protectedCount: 0, access: UNKNOWN }, 'VaultCluster "main"'],
-        ["shared:AccessRecord", { ...RECORD, protectedCount: 0, access: { gates: [] } }, undefined],
+        [
+            "shared:AccessRecord",
+            { ...RECORD, protectedCount: 0, access: { gates: [], expiries: [] } },
+            undefined,
+        ],
         ["shared:AccessRecord", { ...RECORD, protectedCount: 1 }, undefined],
         ["vault:VaultInitialization", {}, 'VaultInitialization "it"'],
         ["vault:VaultInitialization", { protect: ["platform"] }, undefined],

@@ -1,7 +1,7 @@
 /** Compares the identity provider and the roles of FederatedCredentials with those in IAM. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { readRecordedAccess } from "../../../../provider/stored-record";
+import { readRecordedAccess } from "../../../../provider/shared/access/stored/record";
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, joinParts, REFRESH_REMEDY } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";

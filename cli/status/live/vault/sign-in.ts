@@ -3,7 +3,7 @@ import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { readCondition, type Entry } from "../../../../provider/shared/access/gate";
-import { storedRecordSchema, upgradeRecord } from "../../../../provider/stored-record";
+import { storedRecordSchema, upgradeRecord } from "../../../../provider/shared/access/stored/record";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { filterByType, parseAll } from "../deployed";
 import { describeSetChange, otherTargetError, type Verdict } from "../probe";

@@ -5,7 +5,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../cli/status/assess";
 import { createAwsLoader } from "../../../../components/shared/aws";
 import { parseStateDetails } from "../../../../provider/engine/exported-state";
-import { accessSchema } from "../../../../provider/shared/access/gate";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 import {
     SshCertificates,
@@ -16,6 +15,8 @@ import {
 import { assessResources } from "../../../support/status/assess-resources";
 import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
 import { describeSteps } from "../../../support/shared/ordinary/rules";
+import { readAccess } from "../../../support/shared/access";
+import { serializeAccess } from "../../../../provider/shared/access/stored/record";
 
 type Program = () => void;
 const ROLE_ARN = "arn:aws:iam::123456789012:role";
@@ -353,9 +354,9 @@ describe("a change of `keyOptions`", () => {
             const outputs = { ...resource.outputs };
             if (typeof content === "string") outputs.content = content.replace('"options=pty"', quoted);
             if (resource.name === "ssh-access") {
-                const record = accessSchema.parse(access);
+                const record = readAccess({ access });
                 Object.assign(record.gates.at(-1)?.entries[0]?.conditions ?? {}, address);
-                outputs.access = record;
+                outputs.access = serializeAccess(record);
             }
             return [urn, { ...resource, outputs }] as const;
         });
@@ -394,9 +395,13 @@ describe("`portcullis status`", () => {
     async function assess(keyOptions: string, now: Date, shutAs?: string) {
         const state = await deploy(keys({ keyOptions, readers: {} }));
         const [urn, record] = [...state].find(([, { name }]) => name === "ssh-access") ?? [];
-        const access = accessSchema.parse(record?.outputs.access);
+        const access = readAccess(record?.outputs);
         if (shutAs !== undefined) for (const gate of access.gates) gate.entries = [];
-        const outputs = { ...record?.outputs, access, ...(shutAs && { componentType: shutAs }) };
+        const outputs = {
+            ...record?.outputs,
+            access: serializeAccess(access),
+            ...(shutAs && { componentType: shutAs }),
+        };
         const resources = [{ urn, type: record?.type, custom: true, id: "access", outputs }];
         const details = parseStateDetails(JSON.stringify({ version: 3, deployment: { resources } }), "state");
         const report = assessStack(details, { now, until: new Date("2099-12-31") });
@@ -507,7 +512,7 @@ test("neither prints nor records a secret role in plain text", async () => {
     });
     expect(said).toContain("[secret]");
     const record = [...state.values()].find(({ name }) => name === "ssh-access");
-    expect(JSON.stringify([said, record?.inputs.access])).toMatch(/^(?!.*hidden-role).*"readers"/);
+    expect(JSON.stringify([said, record?.inputs.access])).toMatch(/^(?!.*hidden-role).*readers/);
 });
 
 test("`allowLockout` confirms only one replacement of a secret reader", async () => {

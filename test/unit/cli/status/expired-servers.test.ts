@@ -12,7 +12,7 @@ function describeComponent(type: string, name: string, ...expiries: Expiry[]): C
     const gate = {
         id: "",
         title: "",
-        entries: [{ who: "ada", how: "", conditions: {} }],
+        entries: [{ who: "ada", how: [], conditions: {} }],
         fix: "",
         recovery: "",
     };

@@ -9,6 +9,7 @@ import { getAppRoleSuffix } from "../../../../components/vault/vault-pki/auth/ap
 import type { DeployedChild } from "../../../../components/shared/state/find-deployment";
 import type { Expiry, Gate } from "../../../../provider/shared/access/gate";
 import { assessResources, type Stored } from "../../../support/status/assess-resources";
+import { serializeAccess } from "../../../../provider/shared/access/stored/record";
 
 const END = "2030-01-01T00:00:00.000Z";
 const [EARLY, SOON, LATE] = [new Date("2029-01-01"), new Date("2029-12-31"), new Date(END)];
@@ -16,7 +17,7 @@ const EXPIRY = { what: "the pass", at: END, renewal: "Act in time.", afterExpiry
 const GATE: Gate = {
     id: "door",
     title: "the door",
-    entries: [{ who: "ada", how: "", conditions: {} }],
+    entries: [{ who: "ada", how: [], conditions: {} }],
     fix: "",
     recovery: "",
 };
@@ -30,7 +31,11 @@ function record(
     return [
         "shared:AccessRecord",
         `${componentType}-${name}`,
-        { componentType, componentName: name, access: { gates, expiries } },
+        {
+            componentType,
+            componentName: name,
+            access: serializeAccess({ gates: [...gates], expiries: [...expiries] }),
+        },
     ];
 }
 

@@ -16,6 +16,7 @@ import { withEnvironment } from "../../../support/shared/environment";
 import { ISOLATED, runChecks } from "../../../support/status/findings";
 import { useTemporaryFolders } from "../../cleanup";
 import { refuse, useScriptedServer, type Script } from "../../provider/vault/scripted-server";
+import { serializeAccess } from "../../../../provider/shared/access/stored/record";
 
 const vault = useScriptedServer();
 const createFolder = useTemporaryFolders();
@@ -69,7 +70,7 @@ describe("VaultAccess", () => {
         title: "",
         fix: "",
         recovery: "",
-        entries: [{ who: "", how: "", conditions }],
+        entries: [{ who: "", how: [], conditions }],
     };
     const children = [
         declare(AUTH_MOUNT, "oidc", { path: "oidc", accessor: "ours" }),
@@ -81,7 +82,9 @@ describe("VaultAccess", () => {
         declare("vault:identity/group:Group", "staff-id", { name: "staff", metadata: { group: "/staff" } }),
         declare(ALIAS, "own"),
         {
-            ...declare("portcullis:shared:AccessRecord", "", { access: { gates: [gate], expiries: [] } }),
+            ...declare("portcullis:shared:AccessRecord", "", {
+                access: serializeAccess({ gates: [gate], expiries: [] }),
+            }),
             inputs: { grantValues: "[]" },
         },
     ];

@@ -9,13 +9,17 @@ import { formatSeconds, mergeEntries } from "../../../../cli/status/gates";
 import { planQuorum } from "../../../../provider/cloudhsm/quorum/quorum-plan";
 import { listManualSteps } from "../../../../provider/cloudhsm/quorum/quorum-steps";
 import { parseStateDetails } from "../../../../provider/engine/exported-state";
-import { accessSchema, type Entry } from "../../../../provider/shared/access/gate";
+import type { Entry } from "../../../../provider/shared/access/gate";
 import { parsePgpKey } from "../../../../provider/vault/initialization/pgp";
 import { makePgpHolders } from "../../../support/pki/pgp-holders";
 import { releasesWith } from "../../../support/shared/releases/releases";
 import "../../../support/shared/seed";
 import { findEntry, readReleasedState, type StackExport } from "../../../support/status/released-states";
 import { ENCRYPTED, reveal, review } from "../../../support/status/review";
+import { readAccess, toRole } from "../../../support/shared/access";
+import { serializeAccess } from "../../../../provider/shared/access/stored/record";
+import { toStoredGate } from "../../../../provider/shared/access/stored/gates";
+import type { Right } from "../../../../provider/shared/access/rights";
 
 const ADMINISTRATOR = "arn:aws:iam::aws:policy/AdministratorAccess";
 const NOT_KNOWN = expect.stringContaining("secret or missing in the state");
@@ -35,11 +39,11 @@ function change(stack: string, outputs: Record<string, object> = {}, release = "
 
 /** Returns the record of the AWS sign-in, with other entries. */
 function changeEntries(replace: (entries: Entry[]) => Entry[], unknown: string[] = []) {
-    const access = accessSchema.parse(findEntry(change("aws"), "pipelines-access").outputs.access);
-    return {
+    const access = readAccess(findEntry(change("aws"), "pipelines-access").outputs);
+    return serializeAccess({
         ...access,
         gates: access.gates.map((gate) => ({ ...gate, unknown, entries: replace(gate.entries) })),
-    };
+    });
 }
 
 describe.each(["0.4.0", "0.5.0"])("the state of %s", (release) => {
@@ -228,7 +232,7 @@ describe("an AWS role", () => {
     });
 
     test("takes its rights from its children if the record, as that of 0.3.0, has none", () => {
-        const access = changeEntries((all) => all.map(({ rights: _rights, ...entry }) => entry));
+        const access = changeEntries((all) => all.map(({ role: _role, ...entry }) => entry));
         const { find } = role({ permissionsBoundary: "arn:limit" }, { "pipelines-access": { access } });
         expect(find("sign-in")?.entries[0]).toMatchObject({
             rights: [ADMINISTRATOR],
@@ -237,11 +241,13 @@ describe("an AWS role", () => {
     });
 
     test("whose caller is no secret does not show secret rights or limits", () => {
-        const withRight = (text: string) =>
-            changeEntries((all) => all.map((entry) => ({ ...entry, rights: [text], limits: [text] })));
+        const withRight = (right: Right) =>
+            changeEntries((all) =>
+                all.map((entry) => ({ ...entry, role: { rights: [right], limits: [right] } })),
+            );
         const record = {
-            access: withRight('the policy "all" (an output)'),
-            secretAccess: reveal(withRight("arn:undercover")),
+            access: withRight({ name: 'the policy "all"', unknown: "all" }),
+            secretAccess: reveal(withRight({ name: "arn:undercover" })),
         };
         const { printed, find } = role({}, { "pipelines-access": record });
         expect(printed).not.toContain("undercover");
@@ -262,9 +268,10 @@ describe("an AWS role", () => {
         [false, "arn:new (perhaps: unfinished update)"],
         [true, "[secret] (perhaps: unfinished update)"],
     ])("has the right that an unfinished update adds, in the same rows (secret: %s)", (isSecret, right) => {
-        const { gates } = changeEntries((all) =>
-            all.map((entry) => ({ ...entry, rights: ["arn:new"], isSecret })),
+        const access = changeEntries((all) =>
+            all.map((entry) => ({ ...entry, ...toRole(["arn:new"]), isSecret })),
         );
+        const gates = readAccess({ access }).gates.map(toStoredGate);
         const attempt = { number: 9, secretGates: reveal(JSON.stringify({ planned: gates, removed: [] })) };
         const entries = role({}, { "pipelines-attempt": attempt }).find("sign-in")?.entries;
         expect(entries?.map(({ rights }) => rights)).toEqual(Array(2).fill([ADMINISTRATOR, right].sort()));
@@ -273,7 +280,7 @@ describe("an AWS role", () => {
     test("with one more subject changes only that subject's lines", () => {
         const add = (all: Entry[]) => [
             ...all,
-            ...all.slice(0, 1).map((entry) => ({ ...entry, who: "ada", how: "x" })),
+            ...all.slice(0, 1).map((entry): Entry => ({ ...entry, who: "ada", how: [["x"]] })),
         ];
         const after = role({}, { "pipelines-access": { access: changeEntries(add) } }).details;
         expect(after.replace("  allowed       ada: x\n", "")).toBe(role({}).details);

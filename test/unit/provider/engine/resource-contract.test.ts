@@ -48,8 +48,8 @@ const subjects: Readonly<Record<Created, Subject>> = {
         inputs: () => ({
             componentType: "VaultCluster",
             componentName: "vault",
-            access: { gates: [], expiries: [] },
-            secretAccess: { gates: [], expiries: [] },
+            access: JSON.stringify({ gates: [], expiries: [] }),
+            secretAccess: JSON.stringify({ gates: [], expiries: [] }),
             secretRevision: 1,
             protectedCount: 1,
         }),

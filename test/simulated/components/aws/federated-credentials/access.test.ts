@@ -2,7 +2,8 @@
 import { X509Certificate } from "node:crypto";
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { describeGate, listExpiries } from "../../../../../components/aws/federated-credentials/access";
+import { describeGate } from "../../../../../components/aws/federated-credentials/access";
+import { listExpiries } from "../../../../../components/aws/federated-credentials/expiries";
 import type { FederatedCredentialsArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
 import { setWarningFormatter } from "../../../../../components/shared/warn";

@@ -52,7 +52,7 @@ class Example extends GateComponent {
             describe({ who: name }) {
                 const entries =
                     typeof name === "string"
-                        ? [{ who: name, how: "", conditions: { name: { equals: name } } }]
+                        ? [{ who: name, how: [], conditions: { name: { equals: name } } }]
                         : [];
                 const unknown = entries.length === 0 ? ["who"] : [];
                 return {

@@ -5,7 +5,6 @@ import { describeClusterAccess } from "../../../../../components/vault/vault-clu
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
 import { VaultCluster } from "../../../../../components/vault/vault-cluster/vault-cluster";
 import { admitsCaller, type Caller } from "../../../../../provider/shared/access/admits";
-import { accessSchema } from "../../../../../provider/shared/access/gate";
 import { currentAuthority } from "../../../../support/pki/certificates";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import {
@@ -14,6 +13,7 @@ import {
     tlsFiles,
     type TlsFixture,
 } from "../../../../support/vault/cluster/cluster-arguments";
+import { readAccess } from "../../../../support/shared/access";
 
 type Changes = Partial<VaultClusterArgs>;
 
@@ -52,9 +52,9 @@ async function run(state: State, changes: Changes | (() => Changes), isPreview =
 const omitChild = (state: State, ...suffixes: string[]): State =>
     new Map([...state].filter(([, { name }]) => !suffixes.includes(name.replace(`${CLUSTER}-`, ""))));
 
-function readAccess(state: State) {
+function readRecord(state: State) {
     const record = [...state.values()].find(({ name }) => name === `${CLUSTER}-access`);
-    return accessSchema.parse(record?.outputs.access);
+    return readAccess(record?.outputs);
 }
 
 describe.each([
@@ -158,7 +158,7 @@ test("the record says who gets in, by address or by group", () => {
         { securityGroup: "sg-0a" },
         { securityGroup: "sg-0b" },
     ];
-    const answers = readAccess(deployed).gates.flatMap((gate) =>
+    const answers = readRecord(deployed).gates.flatMap((gate) =>
         callers.map((caller) => admitsCaller(gate, caller, new Date())),
     );
     expect(answers).toEqual([true, false, true, false]);
@@ -172,7 +172,7 @@ test("the record has the expiries in plain text, even if the TLS files are secre
             authorities: pulumi.secret(tls.authorities),
         },
     }));
-    expect(readAccess(state).expiries.map(({ what }) => what)).toEqual([
+    expect(readRecord(state).expiries.map(({ what }) => what)).toEqual([
         'the server certificate of Vault "example-vault"',
         'the root "Example root" above the server certificate of Vault "example-vault"',
     ]);

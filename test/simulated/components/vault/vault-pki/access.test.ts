@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globa
 import * as pulumi from "@pulumi/pulumi";
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
-import { accessRecordSchema } from "../../../../../provider/shared/access/record";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import { declare } from "../../../../unit/components/vault/vault-pki/declared";
 import { DOMAIN, LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
@@ -14,6 +13,7 @@ import {
     useSignedIssuer,
     warned,
 } from "../../../../unit/components/vault/vault-pki/signed-fixture";
+import { readAccess } from "../../../../support/shared/access";
 
 useSignedIssuer();
 
@@ -213,9 +213,7 @@ test("a secret range is neither printed nor stored in plain text", async () => {
     }));
     const record = [...state.values()].find(({ name }) => name === "pki-access");
     expect(printed).toContain("[secret]");
-    expect(accessRecordSchema.shape.access.parse(record?.inputs.access).gates[0]?.unknown).toEqual([
-        "certManager.boundCidrs",
-    ]);
+    expect(readAccess(record?.inputs).gates[0]?.unknown).toEqual(["certManager.boundCidrs"]);
     expect(printed + JSON.stringify(record?.inputs.access)).not.toContain("10.7.");
 });
 
@@ -227,7 +225,7 @@ test("the issuer ends one leaf lifetime before its certificate, and a secret id 
     };
     const outputs = { writeData: { expiration_time: "2999-03-01T13:00:00.123456789+01:00" } };
     const { all } = await declare(made, args, { outputs });
-    const { expiries } = accessRecordSchema.shape.access.parse(all.at(-1)?.inputs.access);
+    const { expiries } = readAccess(all.at(-1)?.inputs);
     const end = (pem = ""): number => Date.parse(new X509Certificate(pem).validTo);
     expect(expiries.map(({ at, renewal }) => [Date.parse(at), renewal])).toEqual([
         [end(signed.signed?.issuer) - 30 * 86_400_000, expect.stringContaining("`generation: 2`")],

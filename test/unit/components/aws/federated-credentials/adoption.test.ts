@@ -7,6 +7,7 @@ import { setWarningFormatter } from "../../../../../components/shared/warn";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey } from "../../../../support/pki/certificates";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
+import { readAccess } from "../../../../support/shared/access";
 
 const HOST = "token.actions.githubusercontent.com";
 const ARN = `arn:aws:iam::123456789012:oidc-provider/${HOST}`;
@@ -464,7 +465,7 @@ describe("claims", () => {
         const { printed, state } = await up(NONE, { [argument]: { ref: [pulumi.secret("hidden")] } });
         const record = [...state.values()].find(({ name }) => name === "ci-access");
         expect(printed).toContain("+ [secret]");
-        expect(record?.outputs.access).toMatchObject({ gates: [{ entries: [] }] });
+        expect(readAccess(record?.outputs)).toMatchObject({ gates: [{ entries: [] }] });
     });
 });
 

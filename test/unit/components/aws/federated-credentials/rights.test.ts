@@ -21,6 +21,9 @@ test.each<[object, rights: number, limits: number, hasAllRights: boolean]>([
     [managed("AdministratorAccess", "123456789012"), 1, 0, false],
     [managed("AWSCompromisedKeyQuarantineV3"), 0, 1, false],
 ])("%j has %d rights and %d limits, and allows everything: %p", (policies, ...expected) => {
-    const { rights = [], limits = [], hasAllRights = false } = describeRights(policies);
+    const {
+        role: { rights = [], limits = [] },
+        hasAllRights = false,
+    } = describeRights(policies);
     expect([rights.length, limits.length, hasAllRights]).toEqual(expected);
 });

@@ -85,9 +85,9 @@ test.each<[string, Kind, Changes, Changes]>([
     ],
     ["no longer limited by a denial of iam:* on *", AWS, policy(READ, DENY), policy(READ)],
     ["no longer only s3:GetObject on * with Condition", AWS, policy({ ...READ, ...OFFICE }), policy(READ)],
-    [` is ${JSON.stringify(OFFICE)}`, AWS, policy({ ...READ, ...OFFICE }), policy(READ)],
+    [`with Condition ${JSON.stringify(OFFICE.Condition)}`, AWS, policy({ ...READ, ...OFFICE }), policy(READ)],
     [
-        'daf3d8bb is {"NotAction":["iam:*","kms:*"]} 7bdab4db is {"NotAction":["iam:*"]}',
+        '+ role deploy: * on * with NotAction ["iam:*"] ',
         AWS,
         allowAllBut("iam:*", "kms:*"),
         allowAllBut("iam:*"),

@@ -3,7 +3,7 @@ import { expect, test } from "@jest/globals";
 import { inheritSecrecy } from "../../../../../components/shared/access/secret-entries";
 import type { Entry } from "../../../../../provider/shared/access/gate";
 
-const admit = (who: string): Entry => ({ who, how: "", conditions: {} });
+const admit = (who: string): Entry => ({ who, how: [], conditions: {} });
 const toGates = (...entries: Entry[]) => [{ id: "main", title: "", entries, fix: "", recovery: "" }];
 
 test.each([true, false])("the recorded gate has a secret: %p", (isSecret) => {

@@ -48,7 +48,7 @@ test.each<[string, Caller, boolean]>([
     ["a pattern of addresses", { address: "10.0.0.0/8" }, false],
     ["everybody", { subject: "ada" }, true],
 ])("%s: %j is %s", (name, caller, expected) => {
-    const entries = (GATES[name] ?? []).map((conditions) => ({ who: "", how: "", conditions }));
+    const entries = (GATES[name] ?? []).map((conditions) => ({ who: "", how: [], conditions }));
     expect(entries).not.toEqual([]);
     const gate = { id: "main", title: "", entries, fix: "", recovery: "" };
     expect(admitsCaller(gate, caller, new Date())).toBe(expected);

@@ -2,6 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { compareGates, listReduced, takesAway } from "../../../../../provider/shared/access/compare";
 import { createCoverageCheck } from "../../../../../provider/shared/access/coverage";
+import { toRole } from "../../../../support/shared/access";
 
 const PATTERNS = ["*", "a*", "*b", "ab", "a?"];
 const SUBJECTS = ["a", "b", "aa", "ab", "ba", "bb", "aab", "aba"];
@@ -15,7 +16,7 @@ const listAdmitted = ({ like, except }: (typeof CONDITIONS)[number]) =>
     SUBJECTS.filter((text) => matches(like, text) && !except.some((each) => matches(each, text)));
 const toEntry = (subject: { like: string }, more = {}) => ({
     who: "ci",
-    how: "",
+    how: [],
     conditions: { subject },
     ...more,
 });
@@ -38,9 +39,9 @@ test("a single subject is decided exactly, and `all` and `none` are never wrong"
 
 test("every loss in a table counts as taking access away, and a further right does not", () => {
     const variants = [
-        { rights: ["a"] },
-        { rights: [] },
-        { limits: ["b"] },
+        toRole(["a"]),
+        toRole([]),
+        toRole(undefined, ["b"]),
         { notAfter: "2999-01-01" },
         { notBefore: "2999-01-01" },
         {},
@@ -55,9 +56,9 @@ test("every loss in a table counts as taking access away, and a further right do
         ),
     );
     expect(new Set(losses.map((pair) => takesAway(...pair)))).toEqual(new Set([true]));
-    expect(
-        takesAway(toGates(toEntry({ like: "*" })), toGates(toEntry({ like: "*" }, { rights: ["a"] }))),
-    ).toBe(false);
+    expect(takesAway(toGates(toEntry({ like: "*" })), toGates(toEntry({ like: "*" }, toRole(["a"]))))).toBe(
+        false,
+    );
 });
 
 test("a renewed CA is a gain when it joins the old one, and none when the old one goes", () => {
@@ -68,9 +69,22 @@ test("a renewed CA is a gain when it joins the old one, and none when the old on
         const [before = [], after = []] = versions.map((entries) => [
             { id: "a", title: "", fix: "", recovery: "", entries: entries.flatMap((entry) => entry ?? []) },
         ]);
-        return compareGates(before, after, new Date("2027-01-01"))[0]?.rights.flatMap(({ gained }) => gained);
+        return compareGates(before, after, new Date("2027-01-01"))[0]?.rights.flatMap(({ sign, details }) =>
+            sign === "+" ? details : [],
+        );
     };
     expect(listGains([old], [old, renewed])).toEqual(["also after 2030-01-01, until 2040-01-01"]);
     expect(listGains([old, renewed], [renewed])).toEqual([]);
     expect(listGains([renewed], [old, renewed])).toEqual([]);
+});
+
+test("several ranges only cover one together if each admits the caller's other attributes", () => {
+    const admit = (within: string, like: string) => ({
+        ...toEntry({ like }),
+        conditions: { address: { within }, subject: { like } },
+    });
+    const target = { address: { within: "10.0.0.0/24" }, subject: { like: "a*" } };
+    const cover = (subject: string) =>
+        createCoverageCheck([admit("10.0.0.0/25", "a*"), admit("10.0.0.128/25", subject)]);
+    expect([cover("a*")(target), cover("ab")(target)]).toEqual(["all", "some"]);
 });

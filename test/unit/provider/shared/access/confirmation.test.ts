@@ -2,6 +2,7 @@
 import { expect, test } from "@jest/globals";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
 import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
+import { toRole } from "../../../../support/shared/access";
 
 const toGate = (entries: Entry[], id = "main"): Gate => ({
     id,
@@ -13,7 +14,7 @@ const toGate = (entries: Entry[], id = "main"): Gate => ({
 });
 const from = (within: string, changes: Partial<Entry> = {}): Entry => ({
     who: "office",
-    how: "",
+    how: [],
     conditions: { address: { within } },
     ...changes,
 });
@@ -75,11 +76,11 @@ test.each<[Partial<Entry>, Partial<Entry>, boolean]>([
     [{ notAfter: "2028-01-01" }, { notAfter: "2027-06-01" }, true],
     [{}, { notAfter: "2027-06-01" }, true],
     [{ notAfter: "2027-06-01" }, { notAfter: "2028-01-01" }, false],
-    [{ rights: ["s3:* on *"] }, { rights: ["s3:GetObject on *"] }, true],
-    [{ rights: ["s3:GetObject on a"] }, { rights: ["S3:get* on *"] }, false],
-    [{ rights: ["s3:GetObject on a"] }, { rights: ["s3:GetObject on A"] }, true],
-    [{ rights: ["read"] }, { rights: ["admin"], hasAllRights: true }, false],
-    [{ rights: ["read"] }, { rights: ["read"], limits: ["a boundary"] }, true],
+    [toRole(["s3:* on *"]), toRole(["s3:GetObject on *"]), true],
+    [toRole(["s3:GetObject on a"]), toRole(["S3:get* on *"]), false],
+    [toRole(["s3:GetObject on a"]), toRole(["s3:GetObject on A"]), true],
+    [toRole(["read"]), { ...toRole(["admin"]), hasAllRights: true }, false],
+    [toRole(["read"]), toRole(["read"], ["a boundary"]), true],
 ])("from %j to %j, the only way in is reduced: %p", (before, after, isReduced) => {
     const { warnings } = review([{ ...office, ...before }], [{ ...office, ...after }]);
     expect(warnings).toEqual(isReduced ? [expect.stringContaining("reduces access for")] : []);

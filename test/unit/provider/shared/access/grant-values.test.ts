@@ -2,6 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { markPolicy } from "../../../../../components/vault/ownership/decision";
 import { digestValues, predatesChange } from "../../../../../provider/shared/access/grant-values";
+import { toRole } from "../../../../support/shared/access";
 
 const trust = (sub: string | string[], ...more: object[]) =>
     JSON.stringify({ Statement: [{ Effect: "Allow", Condition: { StringEquals: { sub } } }, ...more] });
@@ -43,15 +44,18 @@ test.each<[string, unknown, unknown]>([
 
 const entry = (role: string, sub: string, rights: string[], more: object = {}) => ({
     who: sub,
-    how: "",
+    how: [],
     conditions: { role: { equals: role }, sub: { equals: sub }, ...more },
-    rights,
+    ...toRole(rights),
 });
 const OLD_CONDITIONS = { hasSessionTags: { equals: "false" }, address: { within: "10.0.0.9/32" } };
 const CHANGE = {
     deployed: [
         entry("ops", "ada", ["s3:* on *", "sqs:* on *"]),
-        { ...entry("ops", "leaver", ["s3:* on *"], OLD_CONDITIONS), limits: ["the boundary arn:old"] },
+        {
+            ...entry("ops", "leaver", ["s3:* on *"], OLD_CONDITIONS),
+            ...toRole(["s3:* on *"], ["the boundary arn:old"]),
+        },
         entry("dev", "bob", ["arn:power"]),
         entry("qa", "leaver", []),
     ],

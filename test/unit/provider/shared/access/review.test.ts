@@ -8,12 +8,12 @@ import { reviewAccess, type AccessChange } from "../../../../../provider/shared/
 const NOW = new Date("2027-01-01T00:00:00Z");
 const range = (who: string, within: string): Entry => ({
     who,
-    how: `from ${within}`,
+    how: [[`from ${within}`, "address"]],
     conditions: { address: { within } },
 });
 const subject = (like: string, role: string): Entry => ({
     who: like,
-    how: `as ${role}`,
+    how: [[`as ${role}`, "role"]],
     groups: [role],
     conditions: { subject: { like }, role: { equals: role } },
 });

@@ -1,8 +1,21 @@
 /** Reads an AccessRecord of any release in today's shape, for components, `status` and policy packs alike. */
 import { z } from "zod";
-import { tryParseJson } from "./shared/json";
-import { accessSchema, mapEntries, type Access, type Entry, type Expiry } from "./shared/access/gate";
-import { settingSchema } from "./shared/access/unchecked";
+import { canonicalJson } from "../../canonical-json";
+import { tryParseJson } from "../../json";
+import { expirySchema, markSecretEntries, type Access, type Expiry } from "../gate";
+import { settingSchema } from "../unchecked";
+import { storedGateSchema, toStoredGate } from "./gates";
+
+/** Returns JSON text, because Pulumi is slow at many small values, and indents each of them in the state. */
+export function serializeAccess({ gates, expiries }: Access): string {
+    return canonicalJson({ gates: gates.map(toStoredGate), expiries });
+}
+
+/** Releases up to 0.6.0 stored an object. */
+const accessSchema = z.preprocess(
+    (value) => (typeof value === "string" ? tryParseJson(value) : value),
+    z.object({ gates: z.array(storedGateSchema), expiries: z.array(expirySchema) }),
+);
 
 const historySchema = z.object({
     /** The items of `protect` that are not secret. */
@@ -46,10 +59,10 @@ export function upgradeRecord(
     secretNames: readonly string[] = [],
 ): StoredRecord {
     // The plugin of 0.3.0 encrypted the secrets in `access`, but did not mark the entries that have them.
-    const marks = history === undefined && secretNames.includes("access") && { isSecret: true };
+    const hasUnmarkedSecrets = history === undefined && secretNames.includes("access");
     const upgrade = ({ gates, expiries }: Access): Access => ({
-        gates: mapEntries(gates, (entry) => ({ ...applyTotalDenial(entry), ...marks })),
-        expiries: expiries.map(addLateStep),
+        gates: markSecretEntries(gates, () => hasUnmarkedSecrets),
+        expiries: expiries.map(upgradeExpiry),
     });
     return {
         access: upgrade(access),
@@ -67,27 +80,20 @@ export function readRecordedAccess(properties: unknown): Access | undefined {
     return record?.secretAccess ?? record?.access;
 }
 
-/** A denial without a condition, or a managed policy or boundary that is nothing else. */
-const DENIES_ALL = /^(a denial of \*(:\*)? on \*|(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll)$/;
-
-/** A role that is denied everything has no rights. Release 0.4.0 recorded them all the same. */
-export function applyTotalDenial<Holder extends Pick<Entry, "limits" | "hasAllRights">>(
-    holder: Holder,
-): Holder {
-    if (holder.limits?.some((limit) => DENIES_ALL.test(limit)) !== true) return holder;
-    return { ...holder, rights: [], ...(holder.hasAllRights === true && { hasAllRights: false }) };
-}
-
-const EXPIRED_SAML_STEP =
+export const EXPIRED_SAML_STEP =
     "Add a new certificate at the identity provider, unless it has one, and deploy its new metadata with the old in `saml.formerMetadata`. AWS goes on accepting the expired key. If nobody can sign in, deploy as a break-glass identity or root.";
-const EXPIRED_SSH_STEP =
+export const EXPIRED_SSH_STEP =
     "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`, which needs no SSH. Workers get it with the next rotation or hourly check.";
 
-/** These two stored steps only work in time. */
-function addLateStep(expiry: Expiry): Expiry {
-    if (expiry.renewal.startsWith("Add a new certificate at the identity provider"))
-        return { afterExpiry: EXPIRED_SAML_STEP, ...expiry };
-    return expiry.renewal.startsWith("Set a later `expiry-time`")
-        ? { afterExpiry: EXPIRED_SSH_STEP, ...expiry }
-        : expiry;
+/** Releases up to 0.6.0 stored neither `ends`, nor `afterExpiry` for these two steps, which only work in time. */
+function upgradeExpiry(expiry: Expiry): Expiry {
+    const [, appRole] = /^the newest secret id of the AppRole (\S+) of /.exec(expiry.what) ?? [];
+    return {
+        ...(expiry.renewal.startsWith("Add a new certificate at the identity provider") && {
+            afterExpiry: EXPIRED_SAML_STEP,
+        }),
+        ...(expiry.renewal.startsWith("Set a later `expiry-time`") && { afterExpiry: EXPIRED_SSH_STEP }),
+        ...(appRole !== undefined && { ends: { appRole } }),
+        ...expiry,
+    };
 }

@@ -1,0 +1,45 @@
+/** Lists what expires in a FederatedCredentials. */
+import type { Expiry } from "../../../provider/shared/access/gate";
+import { EXPIRED_SAML_STEP } from "../../../provider/shared/access/stored/record";
+import { SHORT_KEY_LENGTH } from "./access";
+import { summarizeMetadata } from "./saml-metadata";
+
+/**
+ * Lists the dates in the SAML metadata. AWS does not enforce them, but an identity provider usually changes its key by
+ * then, and AWS refuses the new key until it has the new metadata.
+ */
+export function listExpiries(name: string, metadata: string, formerMetadata: string | undefined): Expiry[] {
+    const { certificates = [], validUntil } = summarizeMetadata(metadata) ?? {};
+    const formerCertificates = (summarizeMetadata(formerMetadata ?? "")?.certificates ?? []).filter(
+        (former) => !certificates.some(({ keyId }) => keyId === former.keyId),
+    );
+    const toExpiry = ({ keyId, notAfter }: (typeof certificates)[number], renewal: string): Expiry => ({
+        what: `the SAML signing certificate of "${name}" (key ${keyId.slice(0, SHORT_KEY_LENGTH)})`,
+        at: notAfter,
+        renewal,
+    });
+    return [
+        ...certificates.map((certificate) => ({
+            ...toExpiry(
+                certificate,
+                "Add a new certificate at the identity provider, and deploy its new metadata with the old in `saml.formerMetadata` before it signs with the new key.",
+            ),
+            afterExpiry: EXPIRED_SAML_STEP,
+        })),
+        ...formerCertificates.map((certificate) =>
+            toExpiry(
+                certificate,
+                "Switch the identity provider to its new key, then remove `saml.formerMetadata` and deploy.",
+            ),
+        ),
+        ...(validUntil === undefined
+            ? []
+            : [
+                  {
+                      what: `the SAML metadata of "${name}"`,
+                      at: validUntil,
+                      renewal: "Download the metadata again from the identity provider, and deploy it.",
+                  },
+              ]),
+    ];
+}

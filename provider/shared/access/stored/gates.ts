@@ -1,0 +1,99 @@
+/** Writes gates for the state, with each role once, and reads those of any release in today's shape. */
+import { z } from "zod";
+import { canonicalJson } from "../../canonical-json";
+import { APPLIES, entrySchema, gateSchema, readCondition, type Entry, type Gate, type Phrase } from "../gate";
+import { applyTotalDenial, normalizeRights, roleSchema, type Right, type Role } from "../rights";
+
+/** In the result, an entry's `role` is a position in its gate's `roles`. */
+export function toStoredGate({ entries, ...gate }: Gate): object {
+    const roles = new Map(
+        [...new Set(entries.flatMap(({ role }) => role ?? []))].map((role, index) => [role, index]),
+    );
+    return {
+        ...gate,
+        roles: [...roles.keys()],
+        entries: entries.map(({ role, ...entry }) => ({ ...entry, ...(role && { role: roles.get(role) }) })),
+    };
+}
+
+const currentSchema = gateSchema
+    .extend({
+        roles: z.array(roleSchema),
+        entries: z.array(entrySchema.extend({ role: z.number().optional() })),
+    })
+    .transform(({ roles, entries, ...gate }): Gate => ({
+        ...gate,
+        entries: entries.map(({ role, ...entry }) => ({
+            ...entry,
+            ...(role !== undefined && { role: roles[role] }),
+        })),
+    }));
+
+const texts = z.array(z.string()).optional();
+/** Up to release 0.6.0, each entry had one sentence, and a text for each pair of an action and a resource. */
+const formerEntrySchema = entrySchema
+    .omit({ role: true })
+    .extend({ how: z.string(), rights: texts, otherRights: texts, limits: texts });
+type FormerEntry = z.output<typeof formerEntrySchema>;
+
+const formerSchema = gateSchema
+    .extend({ entries: z.array(formerEntrySchema) })
+    .transform(({ entries, ...gate }): Gate => {
+        const roles = new Map<string, Role | undefined>();
+        const upgrade = ({ how, rights, otherRights, limits, ...entry }: FormerEntry): Entry => {
+            const key = canonicalJson([rights, otherRights, limits].map((list) => list ?? null));
+            const role = roles.get(key) ?? upgradeRole({ rights, otherRights, limits });
+            roles.set(key, role);
+            return {
+                ...entry,
+                how: how
+                    .split(", ")
+                    .flatMap((text) => (text === "" ? [] : [upgradePhrase(text, entry.conditions)])),
+                ...(role && { role }),
+                // Release 0.4.0 recorded the rights that a denial of everything takes away.
+                ...(role?.rights?.length === 0 && entry.hasAllRights === true && { hasAllRights: false }),
+            };
+        };
+        return { ...gate, entries: entries.map(upgrade) };
+    });
+
+export const storedGateSchema = z.union([currentSchema, formerSchema]);
+
+function upgradePhrase(text: string, conditions: Entry["conditions"]): Phrase {
+    const isAbout = (name: string): boolean => {
+        const value = readCondition(conditions[name])?.replace(/^\?\*$/, "*");
+        if (value === APPLIES) return text === name;
+        return text.startsWith("except ") ? name === "subject" : text.split(" ").includes(value ?? "");
+    };
+    return [text, ...Object.keys(conditions).filter(isAbout)];
+}
+
+const FORMER_STATEMENT = /^(?:a denial of )?(\S+) on (.+?)(?: with ((?:\w+ and )*\w+) ([\da-f]{8}))?$/s;
+const FORMER_UNKNOWN = /^(the policy ".*"|the boundary) \(an output\)$/s;
+/** Stood for the resources of a large statement. */
+const FORMER_DIGEST = / on \d+ resources \([\da-f]{8}\)/;
+
+/** Without a result, the rights were never recorded, and are read from the deployed policies. */
+function upgradeRole(lists: Pick<FormerEntry, "rights" | "otherRights" | "limits">): Role | undefined {
+    const given = Object.entries<string[] | undefined>(lists).flatMap(([key, list]) =>
+        list ? [[key, list] as const] : [],
+    );
+    if (given.length === 0 || given.some(([, list]) => list.some((text) => FORMER_DIGEST.test(text))))
+        return undefined;
+    return applyTotalDenial(
+        Object.fromEntries(given.map(([key, list]) => [key, normalizeRights(list.map(upgradeRight))])),
+    );
+}
+
+function upgradeRight(text: string): Right {
+    const [, name] = FORMER_UNKNOWN.exec(text) ?? [];
+    if (name !== undefined) return { name, unknown: name };
+    const [, action, resource = "", keys, digest] = FORMER_STATEMENT.exec(text) ?? [];
+    if (action === undefined) return { name: text };
+    const parts = Object.fromEntries(keys?.split(" and ").map((key) => [key, null]) ?? []);
+    return {
+        actions: [action],
+        resources: [resource],
+        ...(digest !== undefined && { proviso: { digest, parts } }),
+    };
+}
