@@ -1,11 +1,11 @@
 /** Finds the components whose last change of who gets in did not finish, and who may get in because of that. */
+import { identifyChild } from "../../provider/engine/engine-names";
 import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import {
     parseAttempt,
     UNFINISHED_WARNING,
-    identifyChild,
     findUnsettled,
     mergeGates,
 } from "../../provider/shared/access/attempt";

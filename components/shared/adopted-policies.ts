@@ -30,7 +30,7 @@ export function withPolicyCheck(
         const [id, suffix] = [await findId(child), child.name.slice(name.length + 1)];
         const getKeyClass = KEY_CLASSES.get(child.type);
         if (!id || (!getKeyClass && child.type !== "aws:iam/role:Role")) return id;
-        if ((await readChildren(true)).some((each) => each.suffix === suffix)) return id;
+        if ((await readChildren()).some((each) => each.suffix === suffix)) return id;
         const outputs = [getKeyClass ? "policy" : "assumeRolePolicy", "permissionsBoundary"];
         const { all: planned } = await resolvePlanned(outputs.map((key): unknown => child.props[key]));
         // The update compares what a preview does not know.

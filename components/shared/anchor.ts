@@ -44,7 +44,7 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
         });
         // A deployed anchor that Pulumi skips keeps its dependencies, so deleting one would corrupt the state.
         stopIfIncomplete(context, this, async () => {
-            const [deployed, urns] = await Promise.all([context.readChildren(true), listUrns(children)]);
+            const [deployed, urns] = await Promise.all([context.readChildren(), listUrns(children)]);
             const isDeployed = deployed.some(({ type }) => type === ANCHOR_TYPE);
             return mayGoWithoutState() || (isDeployed && deployed.some(({ urn }) => !urns.includes(urn)));
         });

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { readStackState } from "../../provider/engine/classes/stack-state";
-import { IDENTITY_OUTPUT, parseUrn } from "../../provider/engine/engine-names";
+import { IDENTITY_OUTPUT, identifyChild, parseUrn } from "../../provider/engine/engine-names";
 import { declaredDependencies, ProtectionAnchor } from "./anchor";
 import { waitForCheck } from "./chain";
 import { createClusterCheck } from "./cluster/existing-objects";
@@ -41,6 +41,8 @@ interface Internals {
     readonly readRenamed: DeploymentReader["readRenamed"];
     /** What the anchor depends on: all resources below the component, except reads. */
     readonly children: readonly pulumi.Resource[];
+    /** Lists all that is declared or deployed below the component, by `identifyChild`. */
+    readonly listChildIds: () => Promise<readonly string[]>;
     deletionProtection?: boolean | undefined;
 }
 
@@ -61,8 +63,10 @@ export abstract class Component extends pulumi.ComponentResource {
         const dependsOn = state && waitForCheck(state, opts.dependsOn);
         let aliasChild: pulumi.ResourceTransformation | undefined = undefined;
         let children: pulumi.Resource[] | undefined = undefined;
+        const declared: string[] = [];
         const options = withTransformation({ ...opts, ...(dependsOn && { dependsOn }) }, (child) => {
             if (child.opts.id === undefined) children?.push(child.resource);
+            if (children !== undefined) declared.push(identifyChild(child));
             return aliasChild?.(child);
         });
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
@@ -78,7 +82,11 @@ export abstract class Component extends pulumi.ComponentResource {
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
         children = [];
         const deployed = { kind, name, guard, ...readers };
-        this.__portcullis = { deployed, readRenamed, children };
+        const listChildIds = async (): Promise<readonly string[]> => {
+            const last = state === undefined ? [] : await readers.readChildren();
+            return [...new Set([...declared, ...last.map(identifyChild)])].sort();
+        };
+        this.__portcullis = { deployed, readRenamed, children, listChildIds };
         checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
@@ -111,7 +119,7 @@ export abstract class Component extends pulumi.ComponentResource {
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
         if (outputs === undefined) return;
-        const { deployed, deletionProtection, children } = this.__portcullis;
+        const { deployed, deletionProtection, children, listChildIds } = this.__portcullis;
         new ProtectionAnchor({ ...deployed, parent: this, deletionProtection }, children);
         if (!canRunProviders()) {
             super.registerOutputs(outputs);
@@ -120,6 +128,10 @@ export abstract class Component extends pulumi.ComponentResource {
         const identity = this.__portcullis.readRenamed().then(async (renamed) => ({
             urn: await resolveUrn(this.urn),
             formerNames: [...new Set(renamed.map(({ formerName }) => formerName ?? deployed.name))].sort(),
+            // An update may declare more than its preview, which a saved plan must allow.
+            children: pulumi.runtime.isDryRun()
+                ? pulumi.output(pulumi.unknown)
+                : JSON.stringify(await listChildIds()),
         }));
         super.registerOutputs(
             Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),

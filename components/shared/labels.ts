@@ -31,11 +31,6 @@ export interface LabelledChildren {
     readonly values: Readonly<Record<string, pulumi.Input<string>>>;
     /** Returns a deployed child's value, or undefined for a child that this argument did not create. */
     readonly readValue: (child: DeployedChild) => unknown;
-    /**
-     * Whether `readValue` recognises only this component's children. If so, children whose names could also belong to
-     * another component are examined too. Default: false.
-     */
-    readonly isExact?: boolean;
 }
 
 type DeployedLabel = Pick<DeployedChild, "urn" | "suffix"> & { readonly value: unknown };
@@ -46,11 +41,11 @@ type DeployedLabel = Pick<DeployedChild, "urn" | "suffix"> & { readonly value: u
  */
 export function createLabelAliases(
     { kind, name, guard, readChildren }: DeployedContext,
-    { property, values, readValue, isExact }: LabelledChildren,
+    { property, values, readValue }: LabelledChildren,
 ): (suffix: string) => pulumi.Input<pulumi.Alias | string>[] {
     if (!canRunProviders() || Object.keys(values).length === 0) return () => [];
     const renames = (async () => {
-        const children = await readChildren(isExact);
+        const children = await readChildren();
         const deployed = children
             .map((child) => ({ urn: child.urn, suffix: child.suffix, value: readValue(child) }))
             .filter(({ value }) => typeof value === "string" && value !== "");

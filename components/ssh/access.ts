@@ -129,7 +129,7 @@ export function readDeployedRoles(children: readonly DeployedChild[], prefix: st
     const tableArn = children.find(({ suffix }) => suffix === "workers")?.outputs.arn;
     const [, partition = "", , , account = ""] = String(tableArn).split(":");
     const roles = children.flatMap(({ suffix, outputs: { role, policy } }) => {
-        // The policy of another component with a similar name does not name this component's table.
+        // A policy that the program has added does not name the table.
         const isOwn = typeof policy === "string" && policy.includes(`"${String(tableArn)}"`);
         return isOwn && suffix.startsWith(prefix) && typeof role === "string"
             ? [[suffix.slice(prefix.length), role] as const]

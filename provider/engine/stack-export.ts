@@ -7,9 +7,17 @@ import { z } from "zod";
 import { SIGNATURE_KEY, toExportedState, type ExportedResource } from "./exported-state";
 import { errorCode } from "../shared/error-code";
 import { PortcullisError } from "../shared/errors";
+import { groupBy } from "../shared/group-by";
 import { tryParseJson } from "../shared/json";
 import { toShortLine } from "../shared/text/one-line";
-import { listStackNames, mayGoWithoutState, parseUrn, toEngineTypes, WITHOUT_STATE } from "./engine-names";
+import {
+    identifyChild,
+    listStackNames,
+    mayGoWithoutState,
+    parseUrn,
+    toEngineTypes,
+    WITHOUT_STATE,
+} from "./engine-names";
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
 import { LIMITS } from "../shared/input/limits";
@@ -86,6 +94,8 @@ export interface Holding {
     /** Its place in the state, where its dependents come after it. */
     readonly position: number;
     readonly dependents: readonly string[];
+    /** Its children and theirs, by `identifyChild`. */
+    readonly descendants: readonly string[];
 }
 /** By URN. A resource that only reads has no entry. */
 export type Holdings = Readonly<Record<string, Holding>>;
@@ -100,6 +110,12 @@ export function findHoldings(
     urns: readonly string[],
     resources: readonly z.infer<typeof nodeSchema>[],
 ): Holdings {
+    const byParent = groupBy(resources, ({ parent }) => parent);
+    const listBelow = (parent: string): string[] =>
+        (byParent.get(parent) ?? []).flatMap(({ urn }) => [
+            identifyChild({ urn, type: parseUrn(urn).types.split("$").at(-1) ?? "" }),
+            ...listBelow(urn),
+        ]);
     const entries = urns.flatMap((urn) => {
         const position = resources.findIndex((each) => each.urn === urn);
         const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement, initErrors } =
@@ -119,6 +135,7 @@ export function findHoldings(
             dependents: resources
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
                 .map((each) => each.urn),
+            descendants: listBelow(urn),
         };
         return external === true ? [] : [[urn, holding] as const];
     });

@@ -32,7 +32,7 @@ export function attachManagedPolicies(
     );
     if (!canRunProviders())
         return Promise.resolve(declareAttachments(context, owner, Object.fromEntries(arns)));
-    const children = context.readChildren(true);
+    const children = context.readChildren();
     const labelled = new Set(arns.map(([suffix]) => suffix));
     // An output may depend on the role, and so on the check, which therefore cannot wait for it.
     context.expectGrants(
@@ -93,7 +93,6 @@ function declareAttachments(
         values: arnsBySuffix,
         readValue: ({ suffix, outputs }) =>
             outputs.role === roleName && suffix.startsWith(`${roleName}-`) ? outputs.policyArn : undefined,
-        isExact: true,
     });
     return Object.entries(arnsBySuffix).map(([suffix, policyArn]) =>
         order.add(

@@ -20,10 +20,7 @@ const SIGN_IN_PAGE = /^https:\/\/(?:([^.]+)\.)?signin\.[\w.-]+\/saml(\/acs\/.+)?
 /** Every sign-in has one value for each of these, so an operator's prefix and suffix make no difference. */
 const ALWAYS_PRESENT = ["sub", "aud", "iss", "saml:aud", "sts:rolesessionname"];
 
-/**
- * Returns the component's own roles. Children are named `<component>-<suffix>`, and a role's suffix is its IAM name, so
- * comparing the two excludes the roles of similarly named components.
- */
+/** Returns the roles that the component has declared, whose suffix is their IAM name. A program may add others. */
 export function filterRoles(children: readonly DeployedChild[]): readonly DeployedChild[] {
     return children.filter(
         ({ type, suffix, outputs }) => type === "aws:iam/role:Role" && suffix === outputs.name,

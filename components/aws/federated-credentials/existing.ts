@@ -49,7 +49,7 @@ export async function readExisting(
     planned: TrustedProvider,
     findAwsProvider: RoleLookup["findAwsProvider"],
 ): Promise<Existing> {
-    const children = await readChildren(true);
+    const children = await readChildren();
     const deployed = children.find(
         ({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"),
     )?.outputs;

@@ -26,7 +26,7 @@ export async function findAdoptedRoles(
 ): Promise<AdoptedRoles> {
     if (!canRunProviders()) return { names: [], deletions: [] };
     const { name, parent, readChildren, readResources } = context;
-    const children = await readChildren(true);
+    const children = await readChildren();
     const [gate] = readStoredAccess(children, undefined).recorded ?? [];
     const stored = listKnownTexts((await readLastOutputs(parent)).adoptedRoles);
     // Release 0.6.0 stored no names, but left a read of each role whose adoption it began or ended.
@@ -46,7 +46,7 @@ export async function findAdoptedRoles(
     const holdings = await lookUpHoldings(`${name}:adopted`, urns, parent);
     const deleted = leaving.filter(({ urn }) => holdings[urn]?.isRetained !== true);
     // The attempt still lists the roles, so the next table would count them as lost.
-    const attempts = children.filter(({ type, isAmbiguous }) => type === ATTEMPT_TYPE && !isAmbiguous);
+    const attempts = children.filter(({ type }) => type === ATTEMPT_TYPE);
     const released = new Set([...deleted, ...attempts].map(({ urn }) => urn));
     for (const urn of released) for (const each of holdings[urn]?.dependents ?? []) released.add(each);
     const own = Object.entries(holdings).filter(([urn]) => released.has(urn) && urns.includes(urn));

@@ -51,7 +51,7 @@ export function explainProtocolSwitch(
             try {
                 return await work();
             } catch (error) {
-                const children = await readChildren(true);
+                const children = await readChildren();
                 const old = children.find(({ type, suffix }) => type === otherType && suffix === "provider");
                 if (old === undefined || !(error instanceof PortcullisError) || error.code !== "Lockout")
                     throw error;

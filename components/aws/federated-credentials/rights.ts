@@ -83,16 +83,14 @@ export function orDeployedPolicies(
     if (pulumi.runtime.isDryRun() || !canRunProviders()) return policies;
     const orDeployed = <T>(input: T, output: string, suffix: string): T => {
         if (isPlain(input)) return input;
-        const chosen = Promise.all([resolvePlanned(input), readChildren(true)]).then(
-            ([{ all }, children]) => {
-                const child = children.find(
-                    (each) => each.suffix.replace(/#\d+$/, "") === suffix && each.outputs[output],
-                );
-                if (!hasUnknown(all) || child === undefined) return input;
-                const value = child.outputs[output];
-                return child.secretNames?.includes(output) === true ? pulumi.secret(value) : value;
-            },
-        );
+        const chosen = Promise.all([resolvePlanned(input), readChildren()]).then(([{ all }, children]) => {
+            const child = children.find(
+                (each) => each.suffix.replace(/#\d+$/, "") === suffix && each.outputs[output],
+            );
+            if (!hasUnknown(all) || child === undefined) return input;
+            const value = child.outputs[output];
+            return child.secretNames?.includes(output) === true ? pulumi.secret(value) : value;
+        });
         // The cast is safe: each policy is an `Input`, which may be a promise of a string.
         return chosen as T;
     };
@@ -206,7 +204,7 @@ export function addDeployedRights(
     ) => (Record<"managed" | "inline", unknown[]> & { boundary: unknown }) | undefined,
 ): Gate[] {
     return withRights(gates, (role) => {
-        // The children may include those of a sibling with a longer name, and those that the program has added.
+        // The children may include those that the program has added.
         const own = children.filter(({ urn, type, suffix, outputs }) =>
             type === ROLE_TYPE
                 ? suffix === role

@@ -53,7 +53,7 @@ export function compareIssuers(
 ): ListRows {
     const { namespace, serviceAccount, chart } = resolveCertManager(certManager);
     return (read, children) => {
-        const binding = children.find((each) => each.suffix.endsWith("-tokens-binding") && !each.isAmbiguous);
+        const binding = children.find((each) => each.suffix.endsWith("-tokens-binding"));
         const controller = binding && read(binding.suffix, "subjects.0", nameAccount);
         const values = read("cert-manager", "values") ?? read("cert-manager-retained", "values");
         return [

@@ -27,7 +27,7 @@ export async function checkSignedKeys(
     files: SignedFiles | undefined,
 ): Promise<void> {
     if (!knowsStackKeys()) return;
-    const children = await readChildren(true);
+    const children = await readChildren();
     // Once there is a CSR to sign again, SignedCertificates names all faults at once.
     const hasOtherFaults = checkSignedArgs(certificates).problems.some(({ isExpired }) => isExpired !== true);
     const findProblem = async (tier: "intermediate" | "server"): Promise<string | undefined> => {

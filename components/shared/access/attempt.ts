@@ -1,10 +1,9 @@
 /** Stores what a deployment is about to change at a component's gates, in case it does not finish (docs/adr/0052). */
 import * as pulumi from "@pulumi/pulumi";
-import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
+import { ATTEMPT_TYPE, identifyChild } from "../../../provider/engine/engine-names";
 import {
     advanceNumber,
     parseAttempt,
-    identifyChild,
     mergeGates,
     subtractGates,
     type Attempt,
@@ -88,10 +87,10 @@ export function planAttempt(baseline: Baseline, planned: Gate[], grants: Declare
     // A program may add children of its own, so only those count that the component is known to have declared.
     const known = new Set(last?.grants);
     const deletions = children.filter(
-        ({ type, suffix, isAmbiguous }) =>
+        ({ type, suffix }) =>
             isGrant(type) &&
             !grants.has(suffix) &&
-            (last === undefined ? !isAmbiguous && takesAway(removed, planned) : known.has(suffix)),
+            (last === undefined ? takesAway(removed, planned) : known.has(suffix)),
     );
     const hasSecrets = [...planned, ...removed].some(({ entries }) =>
         entries.some(({ isSecret }) => isSecret === true),

@@ -66,7 +66,7 @@ export class GrantOrder {
         create: (opts: pulumi.CustomResourceOptions) => pulumi.Resource,
         declared?: Promise<unknown>,
     ): pulumi.Resource {
-        const newGrants = Promise.all([this.context.readChildren(true), declared]).then(([children]) => {
+        const newGrants = Promise.all([this.context.readChildren(), declared]).then(([children]) => {
             const isNew = (wanted: string): boolean => children.every((child) => child.suffix !== wanted);
             return isNew(suffix)
                 ? []

@@ -71,7 +71,6 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
 export interface Evidence<Inputs> {
     /** The record's gates. Undefined if an older release deployed the stack, or no deployment has finished. */
     readonly recorded: readonly Gate[] | undefined;
-    /** They include those whose owner is ambiguous. */
     readonly children: readonly DeployedChild[];
     readonly inputs: Inputs;
     readonly planned: readonly Gate[];
@@ -104,7 +103,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
     const [values, items, children, lastAttempt] = await Promise.all([
         resolvePlanned(declaration.inputs),
         resolvePlanned(args.protect ?? []),
-        context.readChildren(true),
+        context.readChildren(),
         context.guard(() => attempt?.readLast()),
     ]);
     const unwrapped = getUnwrappedSecrets(context.parent);

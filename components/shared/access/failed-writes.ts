@@ -24,7 +24,7 @@ export async function listFailedChildren(
     { name, parent, readChildren }: Omit<Context, "tags">,
     attempt: AccessAttempt | undefined,
 ): Promise<readonly FailedChild[]> {
-    const [children, last] = await Promise.all([readChildren(true), attempt?.readLast()]);
+    const [children, last] = await Promise.all([readChildren(), attempt?.readLast()]);
     // No refresh can read what an invocation has done. SshCertificates repeats a failed one with a second invocation.
     const grants = children.filter(({ type }) => decidesAccess(type) && !type.endsWith(":Invocation"));
     if (grants.length === 0 || readStoredAccess(children, last).unsettled === undefined) return [];

@@ -83,7 +83,7 @@ export async function printGains(
     stored: readonly SettingChange[] = [],
 ): Promise<void> {
     if (!canRunProviders()) return;
-    const children = await readChildren(true);
+    const children = await readChildren();
     const allowances = children.length === 0 ? [] : (list?.(children) ?? []);
     const unwrapped = getUnwrappedSecrets(parent);
     const found = allowances.map(async ({ argument, gain, read, deployed, planned, wasSecret = false }) => {

@@ -58,7 +58,7 @@ export async function assertNotMoved(
     grant: Grant,
     exemption: string,
 ): Promise<void> {
-    const deployed = findDeployed(grant, await readChildren(true));
+    const deployed = findDeployed(grant, await readChildren());
     if (deployed !== undefined && (await compareObject(grant, deployed)) === "other")
         await guard(() => Promise.reject(deletesFirstError(grant.name, [exemption])));
 }

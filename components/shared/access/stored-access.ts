@@ -1,6 +1,6 @@
 /** Reads who got in at a component's last finished deployment, and who may get in after one that did not finish. */
-import { parseUrn } from "../../../provider/engine/engine-names";
-import { type Attempt, identifyChild, findUnsettled } from "../../../provider/shared/access/attempt";
+import { identifyChild, parseUrn } from "../../../provider/engine/engine-names";
+import { type Attempt, findUnsettled } from "../../../provider/shared/access/attempt";
 import type { Access, Gate } from "../../../provider/shared/access/gate";
 import {
     storedRecordSchema,

@@ -89,10 +89,7 @@ export function refuseSwaps(
     isPartial = false,
 ): Promise<Swaps["unknown"]> {
     return guard(async () => {
-        const { removals, unknown } = await findSwaps(
-            list(createChildReader(await readChildren(true))),
-            parent,
-        );
+        const { removals, unknown } = await findSwaps(list(createChildReader(await readChildren())), parent);
         const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
         const { refusal, warnings } = reviewAccess({ ...change, isPartial: isPartial || unknown.length > 0 });
         if (refusal !== undefined) throw refusal;

@@ -42,7 +42,7 @@ export function createOwnerCheck(
     const identify = (child: Child): readonly unknown[] => listIdentifiers(child).map(foresee);
 
     const readScope = async (): Promise<Scope> => {
-        const deployed = await context.readChildren(true);
+        const deployed = await context.readChildren();
         // Some children are only declared once the state is read.
         await nextTurn();
         const ownNames = new Map(deployed.map(({ urn, suffix }) => [urn, `${context.name}-${suffix}`]));

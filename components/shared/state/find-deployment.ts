@@ -1,12 +1,13 @@
 /** Finds a component and its children in the stack's state, by the outputs that the engine has handed it (docs/adr/0052). */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { IDENTITY_OUTPUT, parseUrn } from "../../../provider/engine/engine-names";
+import { IDENTITY_OUTPUT, identifyChild, parseUrn } from "../../../provider/engine/engine-names";
 import type {
     DeployedResource,
     StackState,
     StoredOutputs,
 } from "../../../provider/engine/classes/stack-state";
+import { tryParseJson } from "../../../provider/shared/json";
 
 export interface DeployedChild extends StoredOutputs {
     readonly urn: string;
@@ -15,18 +16,18 @@ export interface DeployedChild extends StoredOutputs {
     readonly suffix: string;
     /** The component's former name, if the child is still named after it. */
     readonly formerName: string | undefined;
-    /** Whether the child may belong to another component: "db-eu-key" could be a child of "db" or of "db-eu". */
-    readonly isAmbiguous: boolean;
     /** Whether the child is still below the component's former entry in the state. Default: false. */
     readonly isLeftBehind?: boolean;
 }
 
-/** Returns the deployed children, or none under Pulumi's test mocks. Ambiguous children are left out by default. */
-export type ReadChildren = (includeAmbiguous?: boolean) => Promise<readonly DeployedChild[]>;
+/** Returns the deployed children, or none under Pulumi's test mocks. */
+export type ReadChildren = () => Promise<readonly DeployedChild[]>;
 
 export type LastDeployment =
     | { readonly status: "new" }
     | { readonly status: "found"; readonly children: readonly DeployedChild[] }
+    /** Only the engine's parents can tell whose some resources are. They are to be looked up below these URNs. */
+    | { readonly status: "shared"; readonly urns: readonly string[] }
     | { readonly status: "unreadable"; readonly problem: string; readonly remedy: string };
 
 /** What is known of a component once the engine has registered it. */
@@ -42,7 +43,12 @@ export const RECORD_SUFFIX = "access";
 const ALIAS_REMEDY =
     'Give the component itself the option `aliases: [{ name: "<its former name>" }]`, or deploy once without renaming or moving it.';
 
-const storedIdentitySchema = z.object({ urn: z.string(), formerNames: z.array(z.string()) });
+const storedIdentitySchema = z.object({
+    urn: z.string(),
+    formerNames: z.array(z.string()),
+    /** By `identifyChild`, as JSON. Releases up to 0.6.0 stored none, and a child that is declared late may be missing. */
+    children: z.string().transform(tryParseJson).pipe(z.array(z.string())).catch([]),
+});
 
 /** Lists the names after which the component's children may still be called, if an update that renamed it failed. */
 function listFormerNames({ urn, outputs, aliasUrns }: Identity): readonly string[] {
@@ -70,7 +76,12 @@ export function hasFormerIdentity(identity: Identity): boolean {
     return listFormerNames(identity).length + listIgnoredAliases(identity).length > 0;
 }
 
-export function findDeployment(state: StackState, identity: Identity): LastDeployment {
+/** @param below what the engine has below the component, by `identifyChild`, if that was looked up */
+export function findDeployment(
+    state: StackState,
+    identity: Identity,
+    below?: ReadonlySet<string>,
+): LastDeployment {
     if ("problem" in state)
         return {
             status: "unreadable",
@@ -86,27 +97,29 @@ export function findDeployment(state: StackState, identity: Identity): LastDeplo
         return { status: "unreadable", problem, remedy: ALIAS_REMEDY };
     }
     const { siblings, descendants } = findRelatives(resources, entry);
-    const names = [entry.name, ...listFormerNames(identity)].filter((name) => !siblings.includes(name));
+    const isTaken = (name: string): boolean => siblings.some((sibling) => sibling.name === name);
+    const names = [entry.name, ...listFormerNames(identity)].filter((name) => !isTaken(name));
     // Releases up to 0.3.0 stored no name. After a failed rename, only a record without an owner reveals it.
     const owners = descendants
         .filter((each) => isRecordOf(entry, each))
         .map(({ name }) => name.slice(0, -RECORD_SUFFIX.length - 1));
     const lacksRecord = isDeployed && !owners.some((owner) => names.includes(owner));
-    const orphans = lacksRecord ? owners.filter((owner) => !siblings.includes(owner)) : [];
+    const orphans = lacksRecord ? owners.filter((owner) => !isTaken(owner)) : [];
     if (orphans.length > 1)
         return {
             status: "unreadable",
             problem: "An update that renamed the component has not finished.",
             remedy: ALIAS_REMEDY,
         };
-    const own = findChildren(descendants, identity, [...names, ...orphans], siblings);
     const aliases = listIgnoredAliases(identity);
-    const leftBehind = resources
-        .filter((each) => each !== entry && aliases.includes(each.urn))
-        .flatMap((former) => {
-            const relatives = findRelatives(resources, former);
-            return findChildren(relatives.descendants, identity, [former.name], relatives.siblings);
-        })
+    const formerEntries = resources.filter((each) => each !== entry && aliases.includes(each.urn));
+    const [own, ...others] = [entry, ...formerEntries].map((each) =>
+        findChildren(resources, each, identity, each === entry ? [...names, ...orphans] : [each.name], below),
+    );
+    if (own === undefined || others.includes(undefined))
+        return { status: "shared", urns: [identity, entry, ...formerEntries].map(({ urn }) => urn) };
+    const leftBehind = others
+        .flatMap((children = []) => children)
         .filter(({ type, suffix }) => !own.some((child) => child.type === type && child.suffix === suffix));
     return {
         status: "found",
@@ -114,14 +127,13 @@ export function findDeployment(state: StackState, identity: Identity): LastDeplo
     };
 }
 
+/** A URN has only the types of a resource's parents, so `descendants` has those of the siblings too. */
 function findRelatives(
     resources: readonly DeployedResource[],
     entry: DeployedResource,
-): { readonly siblings: readonly string[]; readonly descendants: readonly DeployedResource[] } {
+): Record<"siblings" | "descendants", readonly DeployedResource[]> {
     return {
-        siblings: resources
-            .filter((each) => each.types === entry.types && each !== entry)
-            .map(({ name }) => name),
+        siblings: resources.filter((each) => each.types === entry.types && each !== entry),
         descendants: resources.filter(({ types }) => types.startsWith(`${entry.types}$`)),
     };
 }
@@ -148,25 +160,39 @@ function isRecordOf(component: DeployedResource, { type, types }: DeployedResour
     return type.endsWith("shared:AccessRecord") && types === `${component.types}$${type}`;
 }
 
-/** The state has only the types of a resource's parents, so siblings' children are distinguished by their prefix. */
+/**
+ * A resource belongs to the one component that has recorded it, or else to the only one that can have declared that
+ * name. Returns undefined if that leaves a doubt, as "db-eu-key" does between "db" and "db-eu", and `below` is not given.
+ */
 function findChildren(
-    descendants: readonly DeployedResource[],
+    resources: readonly DeployedResource[],
+    entry: DeployedResource,
     { urn }: Identity,
     names: readonly string[],
-    siblings: readonly string[],
-): readonly DeployedChild[] {
-    const currentName = parseUrn(urn).name;
+    below: ReadonlySet<string> | undefined,
+): readonly DeployedChild[] | undefined {
+    const { siblings, descendants } = findRelatives(resources, entry);
+    const readStored = ({ outputs }: DeployedResource) =>
+        storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
+    const [own, others] = [[entry], siblings].map(
+        (list) => new Set(list.flatMap((each) => readStored(each)?.children ?? [])),
+    );
+    const rivals = siblings
+        .flatMap((sibling) => [sibling.name, ...(readStored(sibling)?.formerNames ?? [])])
+        .filter((rival) => !names.includes(rival));
     const longestFirst = names.toSorted((a, b) => b.length - a.length);
-    return descendants.flatMap(({ name, types: _types, ...child }) => {
+    const found = descendants.flatMap(({ name, types: _types, ...child }) => {
         const owner = longestFirst.find((prefix) => `${name}-`.startsWith(`${prefix}-`));
         if (owner === undefined) return [];
-        return {
-            ...child,
-            suffix: name.slice(owner.length + 1),
-            isAmbiguous: siblings.some(
-                (other) => other.length > owner.length && `${name}-`.startsWith(`${other}-`),
-            ),
-            formerName: owner === currentName ? undefined : owner,
-        };
+        const id = identifyChild(child);
+        const [isListed, isOthers] = [own?.has(id) === true, others?.has(id) === true];
+        const isShared =
+            isListed ||
+            rivals.some((rival) => `${name}-`.startsWith(`${rival}-`) || name.startsWith(`${rival}:`));
+        const isOwn = isListed !== isOthers ? isListed : !isShared || below?.has(id);
+        const formerName = owner === parseUrn(urn).name ? undefined : owner;
+        return { isOwn, child: { ...child, suffix: name.slice(owner.length + 1), formerName } };
     });
+    if (found.some(({ isOwn }) => isOwn === undefined)) return undefined;
+    return found.flatMap(({ isOwn, child }) => (isOwn === true ? child : []));
 }

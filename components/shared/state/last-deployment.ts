@@ -1,6 +1,7 @@
 /** Gives a component its last deployment, and refuses to go on if that cannot be read (docs/adr/0052). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import {
     readStackState,
     type DeployedResource,
@@ -49,7 +50,11 @@ export function createDeploymentReader(
     const getIdentity = (): Promise<Identity> => (identity ??= guard(() => readIdentity(component, opts)));
     let children: Promise<readonly DeployedChild[]> | undefined;
     const read = async (): Promise<readonly DeployedChild[]> => {
-        const last = findDeployment(await getState(), await getIdentity());
+        const find = async (below?: ReadonlySet<string>) =>
+            findDeployment(await getState(), await getIdentity(), below);
+        let last = await find();
+        if (last.status === "shared") last = await find(await lookUpDescendants(component, last.urns));
+        if (last.status === "shared") last = UNKNOWN_PARENTS;
         if (last.status !== "unreadable") return last.status === "found" ? last.children : [];
         const problem = `The last deployment of "${parseUrn((await getIdentity()).urn).name}" cannot be read from the stack's state: ${last.problem}`;
         const risk = "a renamed label may delete its object, and other checks of the change are incomplete";
@@ -62,14 +67,11 @@ export function createDeploymentReader(
         warn(`${problem}\n${WITHOUT_STATE} is set, so ${risk}.`, component);
         return [];
     };
-    const readChildren: ReadChildren = async (includeAmbiguous = false) => {
-        const all = await (children ??= guard(read));
-        return includeAmbiguous ? all : all.filter(({ isAmbiguous }) => !isAmbiguous);
-    };
+    const readChildren: ReadChildren = () => (children ??= guard(read));
     const readRenamed = async (): Promise<readonly DeployedChild[]> =>
         earlyState === undefined && !hasFormerIdentity(await getIdentity())
             ? []
-            : (await readChildren(true)).filter(
+            : (await readChildren()).filter(
                   ({ formerName, isLeftBehind }) => formerName !== undefined || isLeftBehind,
               );
     const readResources = async (type: string): Promise<readonly DeployedResource[]> => {
@@ -78,6 +80,23 @@ export function createDeploymentReader(
         return filterByType(await getState(), type);
     };
     return { readChildren, readResources, readRenamed };
+}
+
+const UNKNOWN_PARENTS = {
+    status: "unreadable",
+    problem: "Its export does not have the component.",
+    remedy: "Try again, and check that `pulumi stack export` works.",
+} as const;
+
+/** Only an export of the state has the parents. Returns undefined if it has none of the URNs. */
+async function lookUpDescendants(
+    component: pulumi.Resource,
+    urns: readonly string[],
+): Promise<ReadonlySet<string> | undefined> {
+    const { name } = parseUrn(await resolveUrn(component.urn));
+    const holdings = await lookUpHoldings(`${name}:children`, [...urns], component);
+    const found = urns.flatMap((urn) => holdings[urn] ?? []).filter(({ position }) => position >= 0);
+    return found.length === 0 ? undefined : new Set(found.flatMap(({ descendants }) => descendants));
 }
 
 async function readIdentity(component: pulumi.Resource, opts: pulumi.ResourceOptions): Promise<Identity> {

@@ -21,7 +21,7 @@ export async function checkVaultClaims(
     authorities: readonly string[],
 ): Promise<ReadonlySet<string>> {
     const reader = new VaultReader(parent);
-    const children = await readChildren(true);
+    const children = await readChildren();
     const deployed = children
         .filter(({ suffix }) => /^authority-.+-mount$/.test(suffix))
         .map(({ outputs }) => String(outputs.path));

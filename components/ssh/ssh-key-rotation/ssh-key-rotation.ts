@@ -66,7 +66,7 @@ export class SshKeyRotation extends GateComponent {
         const optionsChecked = context.guard(async () => {
             const { all: text, hasSecrets: isSecret } = await resolvePlanned(keyOptions);
             if (text === UNKNOWN) return;
-            const isDeployed = hasDeployedOptions(await context.readChildren(true), text);
+            const isDeployed = hasDeployedOptions(await context.readChildren(), text);
             for (const warning of checkKeyOptions(name, text, { isDeployed, isSecret, now: new Date() }))
                 warn(warning, this);
         });

@@ -29,7 +29,7 @@ export async function checkDeployed(
     folder: Folder,
 ): Promise<void> {
     const { kind, name, readChildren } = context;
-    const children = await readChildren(true);
+    const children = await readChildren();
     const suffixes = children.map(({ suffix }) => suffix);
     if (args.rebuild === "nodes" && suffixes.includes("initialization")) {
         const reason =

@@ -28,7 +28,7 @@ export async function explainPrerequisites(
 ): Promise<void> {
     // The cast is safe: only the settings' inputs can be unknown.
     const planned = (await resolvePlanned(settings)).all as PlannedSettings;
-    explainDiscovery(context.parent, planned.clusters, await context.readChildren(true));
+    explainDiscovery(context.parent, planned.clusters, await context.readChildren());
     await warnOfMissingAdministrators(context, reader, planned);
 }
 

@@ -36,7 +36,7 @@ export async function planTakeover(
     const roles = await readResources("vault:jwt/authBackendRole:AuthBackendRole");
     const existing: Existing = {
         reader,
-        children: await readChildren(true),
+        children: await readChildren(),
         stackRoles: roles.map(
             ({ outputs }) => `auth/${String(outputs.backend)}/role/${String(outputs.roleName).toLowerCase()}`,
         ),

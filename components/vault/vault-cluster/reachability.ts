@@ -79,7 +79,7 @@ export async function checkReachability(
         valueIfKnown(placement.vpcId),
         valueIfKnown(pulumi.output(args.egressCidrs)),
         listSources(args),
-        context.readChildren(true),
+        context.readChildren(),
     ]);
     const egress = cidrs?.map(parseRange) ?? [EVERY_ADDRESS];
     const destinations = [

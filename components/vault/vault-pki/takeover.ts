@@ -38,7 +38,7 @@ export class Takeover {
     /** Marks a policy. One that an earlier release deployed only gets the mark with its next change. */
     policyOptions({ suffix, name }: DeclaredPolicy): TransformOptions {
         return withTransform(async ({ props, opts }) => {
-            const children = await this.deployed.readChildren(true);
+            const children = await this.deployed.readChildren();
             const rules: unknown = props.policy;
             const isUnchanged =
                 readChildText(children, suffix, "name") === name &&
@@ -53,7 +53,7 @@ export class Takeover {
     csrOptions(backend: string, keyName: string): TransformOptions {
         return withTransform(async ({ props, opts }) => {
             const keys = await this.lookups.listKeys(backend).catch(async (error: unknown) => {
-                const isStored = (await this.deployed.readChildren(true)).some(
+                const isStored = (await this.deployed.readChildren()).some(
                     ({ outputs }) => outputs.backend === backend && outputs.keyName === keyName,
                 );
                 if (!isStored && !pulumi.runtime.isDryRun()) throw error;

@@ -116,7 +116,7 @@ export class VaultPki extends GateComponent {
                     lookups,
                     settings,
                     issuer,
-                    children: await readChildren(true),
+                    children: await readChildren(),
                     lastUpdate: await lastUpdate,
                     namespace: await namespace.path,
                     warn: warnWithName,

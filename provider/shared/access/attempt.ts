@@ -8,7 +8,6 @@ import { excludeEqual } from "./compare";
 import { lastDeployerSchema } from "./deployer";
 import type { Gate } from "./gate";
 import { storedGateSchema } from "./stored/gates";
-import { parseUrn } from "../../engine/engine-names";
 
 export const UNFINISHED_WARNING =
     "The last change of access did not finish: its update failed or was targeted, or only `pulumi refresh --run-program` has seen it. Until a `pulumi up` succeeds, the callers that it adds or removes may have access.";
@@ -72,11 +71,6 @@ export function findUnsettled(
     const { planned = [], removed = [] } = secretGates ?? {};
     if (number !== (recordedNumber ?? 0)) return mergeGates(planned, removed);
     return deletions.some((id) => childIds.has(id)) ? removed : undefined;
-}
-
-/** Unlike its URN, a child's type and name stay the same when a parent moves. */
-export function identifyChild({ type, urn }: { readonly type: string; readonly urn: string }): string {
-    return `${type}::${parseUrn(urn).name}`;
 }
 
 /** Returns all gates, each with the entries that it has in either list. */

@@ -33,7 +33,7 @@ async function listOtherChildren(ownUrn: string): Promise<readonly ExportedResou
         .flatMap(({ urn, outputs }) => {
             const last = findDeployment(state, { urn, outputs, aliasUrns: [] });
             return (last.status === "found" ? last.children : [])
-                .filter(({ suffix, isAmbiguous }) => !isAmbiguous && !suffix.startsWith("client-"))
+                .filter(({ suffix }) => !suffix.startsWith("client-"))
                 .map((child) => toResource(child, urn));
         });
 }

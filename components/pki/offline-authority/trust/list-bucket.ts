@@ -82,7 +82,7 @@ export async function declareListBucket(
     if (bucketName === undefined) return [];
     const inRegion = givenRegion === undefined ? {} : { region: givenRegion };
     const place = { bucket: bucketName, ...inRegion };
-    const children = await readChildren(true);
+    const children = await readChildren();
     const stored = children.find(
         ({ suffix, outputs }) => suffix === "lists" && outputs.bucket === bucketName,
     );

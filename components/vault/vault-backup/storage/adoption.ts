@@ -28,7 +28,7 @@ function findForeignPolicyProblem(bucketName: string, policy: string): string | 
 }
 
 async function hasBucket(readChildren: ReadChildren, suffix: string, bucketName: string): Promise<boolean> {
-    return (await readChildren(true)).some(
+    return (await readChildren()).some(
         (child) => child.suffix === suffix && child.outputs.bucket === bucketName,
     );
 }

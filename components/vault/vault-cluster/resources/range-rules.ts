@@ -34,7 +34,7 @@ export function namePlainRanges(context: DeployedContext, list: RangeList): Rang
 /** A range that a preview does not know takes the place of a deployed rule, which then shows as changed, not deleted. */
 export async function nameOutputRanges(context: DeployedContext, list: RangeList): Promise<RangeRule[]> {
     const { prefix } = list;
-    const children = await context.readChildren(true);
+    const children = await context.readChildren();
     const deployed = children.filter(
         ({ suffix, outputs: { cidrIpv4 } }) =>
             suffix.startsWith(prefix) &&
@@ -86,6 +86,6 @@ function addAliases(
     isCandidate: (child: DeployedChild) => boolean,
 ): RangeRule[] {
     const readValue = (child: DeployedChild): unknown => isCandidate(child) && child.outputs.cidrIpv4;
-    const getAliases = createLabelAliases(context, { property, values, readValue, isExact: true });
+    const getAliases = createLabelAliases(context, { property, values, readValue });
     return Object.entries(values).map(([suffix, cidr]) => ({ suffix, cidr, aliases: getAliases(suffix) }));
 }

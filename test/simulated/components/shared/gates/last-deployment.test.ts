@@ -27,6 +27,8 @@ import {
     type Program,
 } from "../../../../unit/components/shared/gates/programs";
 import { FederatedCredentials } from "../../../../../sdk/aws";
+import { formatHow, type Entry } from "../../../../../provider/shared/access/gate";
+import { readAccess } from "../../../../support/shared/access";
 
 useGates();
 afterEach(() => {
@@ -49,8 +51,17 @@ const toState = (resources: readonly Stored[]): State => new Map(resources.map((
 
 /** Removes all that 0.3.0 did not store. */
 function downgrade(state: State): State {
-    const newKeys = ["deployedAs", "attempt", "history", "rights", "hasAllRights"];
-    const text = JSON.stringify([...state.values()].filter(({ name }) => !name.endsWith("-attempt")));
+    const newKeys = ["deployedAs", "attempt", "history", "hasAllRights"];
+    const toFormer = (key: string, access: unknown): unknown => {
+        if (!["access", "secretAccess"].includes(key) || typeof access !== "string") return access;
+        const { gates, expiries } = readAccess({ access });
+        const toEntry = ({ role: _role, ...entry }: Entry) => ({ ...entry, how: formatHow(entry) });
+        return { gates: gates.map((gate) => ({ ...gate, entries: gate.entries.map(toEntry) })), expiries };
+    };
+    const text = JSON.stringify(
+        [...state.values()].filter(({ name }) => !name.endsWith("-attempt")),
+        toFormer,
+    );
     return toState(
         JSON.parse(text, (key, value: unknown) => (newKeys.includes(key) ? undefined : value)) as Stored[],
     );
@@ -154,6 +165,35 @@ describe.each([
     ["this release", (state: State) => state],
     ["0.3.0", downgrade],
 ])("a stack of %s", (_release, convert) => {
+    const guard = { breakGlass: ["arn:aws:iam::*:role/break-glass"], targets: { all: "ou-ab12-cdef3456" } };
+    const federate =
+        (name: string, roles: readonly string[], more: object = {}) =>
+        () =>
+            new FederatedCredentials(name, {
+                oidc: { ...GITHUB, issuer: `https://${name}.example.org` },
+                roles: Object.fromEntries(roles.map((role) => [role, { subjects: [MAIN] }])),
+                ...more,
+            });
+
+    test.each([
+        ["a longer name", federate("sso", ["shop"]), federate("sso-people", ["admin"], { guard })],
+        ["a shorter name", federate("sso-guard", ["shop"]), federate("sso", ["admin"], { guard })],
+    ])("takes no child of a neighbour with %s for its own", async (_title, ...components) => {
+        const program = together(...components);
+        const upgraded = await run(convert(await deploy(program)), program);
+        expect(upgraded).toMatchObject({ refusal: undefined, printed: "" });
+        const next = await run(upgraded.state, program);
+        expect(next).toMatchObject({ refusal: undefined, printed: "" });
+        expect([...next.state.keys()].filter((urn) => urn.endsWith(":children"))).toEqual([]);
+    });
+
+    test("keeps its own child whose name could be a neighbour's", async () => {
+        const withGuard = (more: object) =>
+            together(federate("sso", ["admin"], more), federate("sso-guard", ["shop"]));
+        const { refusal } = await run(convert(await deploy(withGuard({ guard }))), withGuard({}));
+        expect(refusal).toContain("the denial of long-lived keys");
+    });
+
     const before = createPlace(1, "-gate");
     const renamed = refactor(before, "rename", 0);
     const at =

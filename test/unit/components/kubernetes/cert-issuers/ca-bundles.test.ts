@@ -14,7 +14,7 @@ test.each<[string, Record<string, unknown>, boolean]>([
     ["was not waited for, and may be ready by now", { status: withReady("False") }, true],
     ["reads its CAs from a Secret", { spec: { vault: { caBundleSecretRef: { name: "ca" } } } }, false],
 ])("an issuer that %s", (_title, outputs, isCompared) => {
-    const child = { urn: "", type: "", suffix: "main", formerName: undefined, isAmbiguous: false, outputs };
+    const child = { urn: "", type: "", suffix: "main", formerName: undefined, outputs };
     // The cast leaves out only arguments that the function does not read.
     const args = { vault: { main: {} } } as unknown as ParsedIssuersArgs;
     expect(listCaBundles(args, createChildReader([child])).some(({ last }) => last !== undefined)).toBe(

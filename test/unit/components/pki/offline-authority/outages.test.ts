@@ -37,7 +37,6 @@ async function declareRoots(
         name: suffix,
         suffix,
         formerName: undefined,
-        isAmbiguous: false,
         outputs: { ...outputs },
     });
     const resources = [

@@ -5,7 +5,7 @@ import { refuseMovedAuthorities } from "../../../../../components/ssh/ssh-certif
 import { refusalsOf } from "../../../../support/shared/refusals";
 
 function createChild(suffix: string, type: string, outputs = {}): DeployedChild {
-    return { urn: suffix, suffix, type, outputs, formerName: undefined, isAmbiguous: false };
+    return { urn: suffix, suffix, type, outputs, formerName: undefined };
 }
 const SETTLED = createChild("settled-9199c4", "aws:lambda/invocation:Invocation");
 const KEY = createChild("authority-2026", "aws:kms/key:Key");
