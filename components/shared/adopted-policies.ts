@@ -8,7 +8,7 @@ import { isObject } from "./arguments/type-guards";
 import { createAwsLoader } from "./aws";
 import type { Context } from "./component";
 import { listLostStatements } from "../../provider/shared/iam-statements";
-import { warn } from "./warn";
+import { report } from "./warn";
 
 const aws = createAwsLoader("This component");
 const KEY_CLASSES = new Map<string, () => Parameters<typeof readObject>[0]>([
@@ -47,13 +47,13 @@ export function withPolicyCheck(
         const fix = "give the component the arguments of its last deployment, and change them in a later one";
         const removals = [{ from: `${child.name} (${id})`, items, fix }];
         const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
-        const { refusal, warnings } = reviewAccess({
+        const { refusal, results } = reviewAccess({
             ...change,
             outcome: "It was not imported",
             isPartial: true,
         });
         if (refusal) await guard(() => Promise.reject(refusal));
-        for (const warning of warnings) warn(warning, parent);
+        for (const result of results) report(result, parent);
         return id;
     };
 }

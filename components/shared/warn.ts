@@ -1,7 +1,8 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run, without its secret arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { isInlineProgram } from "../../provider/engine/classes/engine";
+import { canRunProviders, isInlineProgram } from "../../provider/engine/classes/engine";
 import { getUrnEnd, keepRunning } from "../../provider/engine/classes/internals";
+import { formatTable, type AccessResult } from "../../provider/shared/access/result";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
@@ -23,6 +24,14 @@ export function warn(message: string, component: pulumi.Resource): void {
 /** Logs a note, such as a table, or progress that Pulumi's summary omits. A failure to deliver it is ignored. */
 export function inform(message: string, component: pulumi.Resource, { isProgress = false } = {}): void {
     log(message, component, (text) => pulumi.log.info(text, component, undefined, isProgress));
+}
+
+/** Logs a result's table and its warnings. */
+export function report(result: AccessResult, component: pulumi.Resource): void {
+    // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
+    const table = canRunProviders() ? formatTable(result) : undefined;
+    if (table !== undefined) inform(table, component);
+    for (const { text } of result.warnings ?? []) warn(text, component);
 }
 
 /** Logs an error, which fails the run. */

@@ -6,7 +6,7 @@ import { canonicalJson } from "../shared/canonical-json";
 import { createCoverageCheck } from "../shared/access/coverage";
 import { APPLIES, readCondition, type Entry, type Gate } from "../shared/access/gate";
 import type { Removal } from "../shared/access/removals";
-import type { AccessChange } from "../shared/access/review";
+import type { ReviewRequest } from "../shared/access/review";
 import { OPEN_TO_STRANGERS } from "../shared/access/table";
 import { formatItems } from "../shared/access/text";
 import { locatePage } from "../shared/manual";
@@ -91,7 +91,7 @@ function formatPinning(): string {
 const CHOSEN_ATTRIBUTES = ["clientId", "sessionName", "sourceIdentity", "hasSessionTags", "rolePath"];
 
 /** Lists the open subjects that admit a stranger whom their role does not admit today. Each is confirmed by itself. */
-export function listOpenings({ deployed, planned, secretRevision = 0 }: AccessChange): readonly Removal[] {
+export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRequest): readonly Removal[] {
     const listOpen = (gates: readonly Gate[]): Entry[] =>
         gates
             .flatMap(({ entries }) => entries.filter(isOpen))

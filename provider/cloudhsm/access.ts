@@ -5,8 +5,9 @@ import { hasUnknown, isKnown } from "../engine/inputs";
 import { UNKNOWN, type CheckResult, type Planned, type PlannedInputs } from "../engine/resource";
 import { hideSecretInputs } from "../engine/secret-gates";
 import type { Access, Entry, Gate } from "../shared/access/gate";
-import { reviewAccess, type AccessChange } from "../shared/access/review";
-import { formatGains, markWarnings } from "../shared/access/text";
+import { reviewAccess, type ReviewRequest } from "../shared/access/review";
+import { toWarnings, type AccessResult } from "../shared/access/result";
+import { describeGains } from "../shared/access/text";
 import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
 
 /** The inputs of a QuorumPolicy that decide who approves, and who must go on approving. */
@@ -49,10 +50,10 @@ export function reviewApprovers(
     const isSameCluster = last !== undefined && (cluster === UNKNOWN || cluster === last.cluster);
     const deployed = isSameCluster ? [describeGate(title, last.approvers)] : [];
     const planned = [describeGate(title, approvers)];
-    const review = (change: AccessChange) =>
+    const review = (change: ReviewRequest) =>
         reviewAccess(hideSecretInputs(change, () => "approvers", inputs, lastInputs));
     const hasUnknownItem = hasUnknown(protect);
-    const { tables } = review({
+    const { results } = review({
         deployed,
         planned,
         protect: [],
@@ -62,7 +63,7 @@ export function reviewApprovers(
     });
     // An SSH key cannot sign the HSMs' tokens, so it does not keep an approver in.
     const [before, after] = [deployed.map(keepQuorumKeys), planned.map(keepQuorumKeys)];
-    const { refusal, warnings } = review({
+    const { refusal, results: quorumResults } = review({
         deployed: before,
         planned: after,
         listPeople: ({ who }) => [who],
@@ -76,19 +77,20 @@ export function reviewApprovers(
     if (refusal !== undefined) return { failures: [{ property: "approvers", reason: refusal.message }] };
     const needed =
         isKnown<ApprovalPolicy["approvals"]>(approvals) && !hasUnknown(approvers) ? approvals.user : 0;
-    const lines = [
-        ...tables,
-        (isSameCluster && formatEasierApprovals(title, last, inputs)) || [],
-        ...markWarnings([...warnings, ...formatShortfallWarning(before[0], after[0], needed)]),
-    ].flat();
-    return { failures: [], note: lines.length === 0 ? undefined : lines.join("\n") };
+    const note = [
+        ...results,
+        ...(isSameCluster ? [describeEasierApprovals(title, last, inputs)] : []),
+        ...quorumResults.map(({ warnings = [] }) => ({ warnings })),
+        toWarnings(formatShortfallWarning(before[0], after[0], needed)),
+    ];
+    return { failures: [], note };
 }
 
-function formatEasierApprovals(
+function describeEasierApprovals(
     title: string,
     last: z.output<typeof deployedSchema>,
     { approvals, requesterMayApprove = true }: PlannedInputs<QuorumAccessInputs>,
-): string | undefined {
+): AccessResult {
     const gains = Object.entries(approvals === UNKNOWN ? {} : approvals).flatMap(([service, count]) => {
         const lastCount = last.approvals[service] ?? 0;
         if (typeof count !== "number" || count >= lastCount) return [];
@@ -100,7 +102,7 @@ function formatEasierApprovals(
     const wasExcluded = last.requesterMayApprove === false;
     if (wasExcluded && requesterMayApprove === true)
         gains.push({ who: "a requester", how: "may approve their own operation (`requesterMayApprove`)" });
-    return formatGains(title, gains, [
+    return describeGains(title, gains, [
         ...(hasUnknown(approvals) ? ["approvals"] : []),
         ...(wasExcluded && requesterMayApprove === UNKNOWN ? ["requesterMayApprove"] : []),
     ]);

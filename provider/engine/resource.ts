@@ -1,4 +1,5 @@
 /** Defines the interface that every custom resource implements: plain functions over inputs, state and context. */
+import type { Message } from "../shared/access/result";
 import type { z } from "zod";
 import type { Declarations } from "./declarations";
 
@@ -28,7 +29,7 @@ export interface Context<Client> {
     readonly declared: Declarations;
     readonly sleep: (ms: number) => Promise<void>;
     /** Prints a message in the deployment's diagnostics. */
-    readonly log?: (message: string) => void;
+    readonly log?: (message: Message) => void;
 }
 
 /** An invalid input: the property's path (`rules[2].cns`) and a message for the user. */
@@ -44,9 +45,9 @@ export interface CheckResult<Inputs> {
     /** The inputs to show to the other resources of this run, in `Context.declared`. Default: `inputs`. */
     readonly declaredInputs?: object;
     /** Lines to print in a preview or a deployment. */
-    readonly note?: string | undefined;
+    readonly note?: Message | readonly Message[] | undefined;
     /** A warning to print once in a run, however many resources return it. */
-    readonly warning?: string | undefined;
+    readonly warning?: Message | undefined;
 }
 
 /** Reads a value of the stack's configuration by its full key (`outscale:region`), decrypted. */
@@ -72,7 +73,7 @@ export interface DiffResult {
     /** Whether the old object must be deleted before the new one is created. Default: false. */
     readonly deleteBeforeReplace?: boolean;
     /** Lines to print in a preview. */
-    readonly note?: string | undefined;
+    readonly note?: Message | readonly Message[] | undefined;
 }
 
 export const NOTHING_CHANGED: DiffResult = { changed: [], replaces: [] };

@@ -1,7 +1,7 @@
 /** Hides secret inputs in the review of a resource that is a gate itself, and so has no AccessRecord. */
 import { createHash } from "node:crypto";
 import type { Gate } from "../shared/access/gate";
-import type { AccessChange } from "../shared/access/review";
+import type { ReviewRequest } from "../shared/access/review";
 import { canonicalJson } from "../shared/canonical-json";
 import { isSecretInput } from "./secret-inputs";
 
@@ -11,11 +11,11 @@ import { isSecretInput } from "./secret-inputs";
  * @param last the last deployment's state or inputs
  */
 export function hideSecretInputs(
-    change: AccessChange,
+    change: ReviewRequest,
     getInputName: (gate: Gate) => string,
     inputs: unknown,
     last: unknown,
-): AccessChange {
+): ReviewRequest {
     const mark = (gate: Gate, ...sources: readonly unknown[]): Gate =>
         isSecretInput(getInputName(gate), ...sources)
             ? { ...gate, entries: gate.entries.map((entry) => ({ ...entry, isSecret: true })) }

@@ -3,6 +3,7 @@ import type { z } from "zod";
 import { rewordForPart, type ProductionPart } from "../shared/text/production-terms";
 import { cancellableSleep } from "./cancellation";
 import { deletesFirstError, findAutonamingExemption } from "../shared/autonaming";
+import { formatMessages, toWarnings, type Message } from "../shared/access/result";
 import { canonicalJson } from "../shared/canonical-json";
 import { Declarations, explicitProviderName, type DeployedAccounts } from "./declarations";
 import {
@@ -110,11 +111,12 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     const parts = new Set<ProductionPart | undefined>();
     const reword = (text: string): string =>
         rewordForPart(text, parts.size === 1 ? [...parts][0] : undefined);
-    const log = (message: string): void => {
-        const text = reword(maskArguments(message, declared.secrets));
+    const log = (messages: Message | readonly Message[]): void => {
         // Pulumi prints the message under the stack, so name the provider to show which account is meant.
         const provider = explicitProviderName(declared.provider);
-        write(escapeMultiline(provider === undefined ? text : `With the provider "${provider}":\n${text}`));
+        const start = provider === undefined ? "" : `With the provider "${provider}":\n`;
+        for (const text of formatMessages(messages))
+            write(escapeMultiline(start + reword(maskArguments(text, declared.secrets))));
     };
     const context = (): Context<Client> => ({
         get client() {
@@ -176,9 +178,9 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             if (!hasUnknown(declaredInputs))
                 declared.add(type.token, { inputs: declaredInputs, last: lastInputs });
             if (note !== undefined) log(note);
-            if (warning !== undefined && !declared.warnings.has(warning)) {
-                declared.warnings.add(warning);
-                log(`warning: ${warning}`);
+            if (warning !== undefined && !declared.warnings.has(canonicalJson(warning))) {
+                declared.warnings.add(canonicalJson(warning));
+                log(typeof warning === "string" ? toWarnings([warning]) : warning);
             }
             return {
                 inputs: encode({ ...inputs, ...secretFlags }),

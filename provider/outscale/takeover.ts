@@ -1,4 +1,5 @@
 /** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081 and 0082). */
+import type { Message } from "../shared/access/result";
 import { OTHER_OUTSCALE_TYPES } from "../engine/engine-names";
 import { heldObjectError } from "../engine/held-objects";
 import { hasUnknown, isKnown } from "../engine/inputs";
@@ -26,7 +27,7 @@ export interface Takeover<Inputs> {
         inputs: PlannedInputs<Inputs>,
         read: ReadAccount,
         now: Date,
-    ) => Promise<string | undefined>;
+    ) => Promise<Message | undefined>;
 }
 
 export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs>(

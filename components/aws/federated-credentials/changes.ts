@@ -183,9 +183,8 @@ export function declareSignIn(
         ],
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);
-            return (
-                [open?.text, open?.remedy, findSharedSessionName(gate)].filter(Boolean).join(" ") || undefined
-            );
+            const text = [open?.text, open?.remedy, findSharedSessionName(gate)].filter(Boolean).join(" ");
+            return text === "" ? undefined : { text, ...(open && { kind: "openToStrangers" }) };
         },
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)

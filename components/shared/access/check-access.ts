@@ -23,7 +23,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import { readLastOutputs } from "../state/read-state";
-import { inform, warn } from "../warn";
+import { report, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
@@ -145,7 +145,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const { removals, unknown } = await listConfirmable(description, true);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
-    const { tables, warnings, refusal } = reviewAccess({
+    const { results, refusal } = reviewAccess({
         ...change,
         planned,
         unsettled,
@@ -160,12 +160,10 @@ async function reportChange<Inputs extends object, Rights extends object>(
         const last = stored.settings[setting.argument];
         return last && setting.gain ? { ...setting, last } : [];
     });
-    // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
-    for (const text of canRunProviders() ? tables : []) inform(text, parent);
+    for (const result of results) report(result, parent);
     await printGains(context, declaration.listAllowances, [...changes, ...unknown]);
-    for (const text of warnings) warn(text, parent);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
-    for (const text of planned.flatMap((gate) => declaration.findWarning?.(gate) ?? [])) warn(text, parent);
+    report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);
     const known = settings.flatMap(({ argument, setting }) =>

@@ -4,7 +4,7 @@ import { canRunProviders, hasTestingMocks } from "../../../provider/engine/class
 import type { Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
-import { passesUnconfirmed, type AccessChange } from "../../../provider/shared/access/review";
+import { passesUnconfirmed, type ReviewRequest } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
@@ -19,12 +19,12 @@ export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
      * returns false, and starts nothing, if the likely answer makes the change a lock-out.
      */
     readonly findCurrent: (
-        change: AccessChange,
+        change: ReviewRequest,
         startChange: (part: string, likely: Answer | undefined) => Promise<boolean>,
     ) => Promise<Answer>;
 }
 
-type FoundDeployers = Pick<AccessChange, "deployer" | "lastDeployer" | "outcome"> & {
+type FoundDeployers = Pick<ReviewRequest, "deployer" | "lastDeployer" | "outcome"> & {
     readonly toStore?: Attempt["deployers"];
 };
 
@@ -32,7 +32,7 @@ type FoundDeployers = Pick<AccessChange, "deployer" | "lastDeployer" | "outcome"
 export async function findDeployers(
     lookup: DeployerLookup | undefined,
     { deployed, unsettled, attempt }: Baseline,
-    change: AccessChange,
+    change: ReviewRequest,
     parent: pulumi.Resource,
     storeAttempt: (deployers: Attempt["deployers"]) => Promise<unknown>,
 ): Promise<FoundDeployers> {

@@ -5,8 +5,9 @@ import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
 import type { ListPeople } from "../../../provider/shared/access/compare";
 import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
+import type { Warning } from "../../../provider/shared/access/result";
 import type { Removal } from "../../../provider/shared/access/removals";
-import type { AccessChange } from "../../../provider/shared/access/review";
+import type { ReviewRequest } from "../../../provider/shared/access/review";
 import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
@@ -48,7 +49,7 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
         stored: StoredAccess & Baseline,
     ) => readonly Reliance[] | Promise<readonly Reliance[]>;
     /** Lists what the change opens to strangers, and the protections that it ends. Default: nothing. */
-    readonly listOpenings?: (change: AccessChange, children: readonly DeployedChild[]) => readonly Removal[];
+    readonly listOpenings?: (change: ReviewRequest, children: readonly DeployedChild[]) => readonly Removal[];
     /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
     readonly listAllowances?: ListAllowances;
     /**
@@ -61,7 +62,7 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     /** Compares the objects that the update takes over with the program. Default: it takes none over. */
     readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
     /** Returns a warning about a planned gate, for every run. Default: none. */
-    readonly findWarning?: (gate: Gate) => string | undefined;
+    readonly findWarning?: (gate: Gate) => Warning | undefined;
     /** Whether `allowLockout` may also confirm what a child's import removes. Default: false. */
     readonly isPartial?: boolean;
     /** Throws to refuse a change that has passed, unless it is a confirmed lock-out. Default: no further check. */
@@ -85,7 +86,7 @@ export interface Description {
 
 export interface Facts {
     /** It has no deployer yet, and lacks the rights that are outputs. */
-    readonly change: AccessChange;
+    readonly change: ReviewRequest;
     readonly stored: StoredAccess & Baseline;
     readonly describe: (rights: PlannedValues<unknown>) => Description;
     /** Lists what `allowLockout` must confirm. The grants do not wait for the late reliances that are outputs. */
@@ -143,7 +144,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         const baseline = { ...stored, deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
         const isPreview = pulumi.runtime.isDryRun();
-        const change: AccessChange = {
+        const change: ReviewRequest = {
             isUpdate: canRunProviders() && !isPreview,
             deployed,
             planned,

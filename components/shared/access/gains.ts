@@ -1,12 +1,12 @@
 /** Shows what a change allows beyond the entries of a gate, such as a longer session (docs/adr/0089). */
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { keepRunning } from "../../../provider/engine/classes/internals";
-import { formatGains } from "../../../provider/shared/access/text";
+import { describeGains } from "../../../provider/shared/access/text";
 import { listGains, type Gain, type SettingChange } from "../../../provider/shared/access/unchecked";
 import { getUnwrappedSecrets } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
-import { inform } from "../warn";
+import { report } from "../warn";
 import { resolveSetting, type ReadSetting } from "./unchecked-arguments";
 
 /** An argument beside the value that a deployed child has for it. */
@@ -64,7 +64,7 @@ export function reportGains(
     // A failed comparison refuses nothing, but must not pass for one that found no gain.
     const reportFailure = (error: unknown): void => {
         const doubt = `every gain, because the comparison failed (${String(error)})`;
-        inform(formatGains(`${context.kind} "${context.name}"`, [], [doubt]) ?? "", context.parent);
+        report(describeGains(`${context.kind} "${context.name}"`, [], [doubt]), context.parent);
     };
     // The children that wait for a refusal report it.
     keepRunning(async () => printGains(context, list, await unknown.catch(() => [])).catch(reportFailure));
@@ -97,6 +97,5 @@ export async function printGains(
             ({ setting, gain, last }) => !setting && !(gain && "lifted" in gain && String(last.value) === ""),
         )
         .map(({ argument }) => argument);
-    const table = formatGains(`${kind} "${name}"`, changes.flatMap(listGains), [...new Set(unknown)]);
-    if (table !== undefined) inform(table, parent);
+    report(describeGains(`${kind} "${name}"`, changes.flatMap(listGains), [...new Set(unknown)]), parent);
 }

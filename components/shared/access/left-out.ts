@@ -7,7 +7,7 @@ import {
     ACCESS_PROPERTIES,
     digestValues,
     predatesChange,
-    type AccessChange,
+    type GrantChange,
 } from "../../../provider/shared/access/grant-values";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -66,7 +66,7 @@ export async function findLeftOut(
     { name, parent }: Pick<ComponentContext, "name" | "parent">,
     grants: readonly Grant[],
     children: readonly DeployedChild[],
-    change: AccessChange,
+    change: GrantChange,
     lastApplied: unknown,
 ): Promise<Comparison> {
     const last: Applied = appliedSchema.parse(lastApplied);
@@ -128,7 +128,7 @@ function sharesAccess(one: Grant, other: Grant): boolean {
 async function examine(
     grant: Grant,
     children: readonly DeployedChild[],
-    change: AccessChange,
+    change: GrantChange,
     last: Applied,
 ): Promise<Examined> {
     const hasId = (await valueIfKnown(grant.resource.id)) !== undefined;

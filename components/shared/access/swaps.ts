@@ -4,7 +4,7 @@ import { reviewAccess } from "../../../provider/shared/access/review";
 import { includesValue, type Setting, type SettingChange } from "../../../provider/shared/access/unchecked";
 import { getUnwrappedSecrets } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
-import { warn } from "../warn";
+import { report } from "../warn";
 import { createChildReader, type Deployed, type ReadChild } from "./gains";
 import type { StoredAccess } from "./stored-access";
 import {
@@ -91,9 +91,9 @@ export function refuseSwaps(
     return guard(async () => {
         const { removals, unknown } = await findSwaps(list(createChildReader(await readChildren())), parent);
         const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
-        const { refusal, warnings } = reviewAccess({ ...change, isPartial: isPartial || unknown.length > 0 });
+        const { refusal, results } = reviewAccess({ ...change, isPartial: isPartial || unknown.length > 0 });
         if (refusal !== undefined) throw refusal;
-        for (const warning of warnings) warn(warning, parent);
+        for (const result of results) report(result, parent);
         return unknown;
     });
 }

@@ -3,7 +3,7 @@
  * lifetime or reactivates the key.
  */
 import { isKnown } from "../../engine/inputs";
-import { formatGains } from "../../shared/access/text";
+import { describeGains } from "../../shared/access/text";
 import { PortcullisError } from "../../shared/errors";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
@@ -178,6 +178,9 @@ export const keyTakeover: Takeover<AccessKeyInputs> = {
         if (changes.length === 0) return undefined;
         const warning = `Adopting the access key ${adoptId} ${changes.join(" and ")}. Now: ${describeSettings(live)}.`;
         if (state === "INACTIVE" || !changes.includes("extends its life")) return warning;
-        return `${warning}\n${String(formatGains("the account, by adopted key", [{ who: adoptId, how: "with a longer life" }]))}`;
+        const gains = describeGains("the account, by adopted key", [
+            { who: adoptId, how: "with a longer life" },
+        ]);
+        return { ...gains, warnings: [{ text: warning }] };
     },
 };

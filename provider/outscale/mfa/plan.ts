@@ -104,7 +104,8 @@ async function checkPlainPlan(
     context: ApiContext,
 ): Promise<CheckResult<AccountMfaPlanInputs>> {
     const result = apiAccessPlan.check(inputs, context.now(), oldInputs);
-    if (parseHeading(result.note?.split("\n")[0] ?? "") === undefined) return result;
+    if (typeof result.note !== "string" || parseHeading(result.note.split("\n")[0] ?? "") === undefined)
+        return result;
     await lookUpAccount(context, [inputs, oldInputs].flatMap(parseClientCertificates));
     return { ...result, note: insertAccountLine(result.note, describeAccount(context)) };
 }

@@ -20,7 +20,7 @@ export function digestValues(...values: readonly unknown[]): string {
         .slice(0, 12);
 }
 
-export interface AccessChange {
+export interface GrantChange {
     readonly deployed: readonly Entry[];
     /** The entries that an unfinished update may have added. */
     readonly unsettled: readonly Entry[];
@@ -44,7 +44,7 @@ const COMMON_WORDS = /^(\*|true|false)$/;
 /** Tells from the values alone whether a grant is as it was before a change, although a transform may rewrite it. */
 export function predatesChange(
     { name, planned, actual, isWritten }: GrantValue,
-    change: AccessChange,
+    change: GrantChange,
 ): boolean {
     const [wanted, found] = [listValues(normalize(planned)), listValues(normalize(actual))];
     const extra = [...found].flatMap(([path, word]) => (wanted.has(path) ? [] : word));

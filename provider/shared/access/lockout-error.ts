@@ -10,7 +10,8 @@ import type { Entry, Gate } from "./gate";
 import { formatRefusedRemovals, type Removal } from "./removals";
 import { formatField, formatManualLine, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
-import { formatDiff, listRows } from "./rows";
+import { formatDiff } from "./result";
+import { listRows } from "./rows";
 import { createCoverageCheck } from "./coverage";
 
 export interface Lockout {

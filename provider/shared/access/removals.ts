@@ -1,6 +1,7 @@
 /** Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0082). */
 import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
+import type { Warning } from "./result";
 import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL, LINE_WIDTH } from "./table";
 
 export interface Removal {
@@ -37,15 +38,14 @@ export function formatRefusedRemovals(removals: readonly Removal[], outcome: str
 }
 
 /** An opening needs no warning here: its gate has one for as long as it is open. */
-export function formatConfirmedRemovals(removals: readonly Removal[]): readonly string[] {
-    return Object.entries({
-        adoption: CONFIRMED_REMOVAL,
-        protection: CONFIRMED_REMOVAL,
-        swap: CONFIRMED_LOCKOUT,
-    }).flatMap(([kind, start]) => {
+export function formatConfirmedRemovals(removals: readonly Removal[]): readonly Warning[] {
+    return ["adoption", "protection", "swap"].flatMap((kind): Warning[] => {
         const lines = formatRemovals(removals, kind);
-        const heading = `${start}. Remove \`allowLockout\` after this deployment.`;
-        return lines.length === 0 ? [] : [heading, ...lines].join("\n");
+        const heading = `${kind === "swap" ? CONFIRMED_LOCKOUT : CONFIRMED_REMOVAL}. Remove \`allowLockout\` after this deployment.`;
+        const text = [heading, ...lines].join("\n");
+        return lines.length === 0
+            ? []
+            : [{ text, kind: kind === "swap" ? "confirmedLockout" : "confirmedRemoval" }];
     });
 }
 

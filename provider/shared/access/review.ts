@@ -16,14 +16,15 @@ import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deplo
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { formatVictims, lockoutError, undecidedError, type Lockout } from "./lockout-error";
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
-import { formatItems, formatGateChange, formatNames, formatUnprotectedWarning } from "./text";
+import { describeGateChange, formatItems, formatNames, formatUnprotectedWarning } from "./text";
 import { computeLockoutToken, confirmsLosses } from "./confirmation";
 import { formatConfirmedRemovals, type Removal } from "./removals";
 import { toCaller, toRule } from "./entry-rights";
 import { isRange } from "../ranges";
-import { CONFIRMED_LOCKOUT, formatParagraph } from "./table";
+import type { AccessResult, Warning } from "./result";
+import { CONFIRMED_LOCKOUT } from "./table";
 
-export interface AccessChange {
+export interface ReviewRequest {
     /** The gates of the last finished deployment. Empty if there was none. */
     readonly deployed: readonly Gate[];
     readonly planned: readonly Gate[];
@@ -62,26 +63,26 @@ export interface AccessChange {
 }
 
 export interface AccessReview {
-    /** A table for each gate that changes. */
-    readonly tables: readonly string[];
-    readonly warnings: readonly string[];
+    /** One for each gate, and a last one with the warnings. */
+    readonly results: readonly AccessResult[];
     /** The error that must fail the run, if the change is a lock-out. */
     readonly refusal: PortcullisError | undefined;
     /** Whether a lock-out passes by `allowLockout`. Other checks may then pass it too. */
     readonly isConfirmed: boolean;
 }
 
-export function reviewAccess(change: AccessChange): AccessReview {
+export function reviewAccess(change: ReviewRequest): AccessReview {
     const { deployed, planned, protect, allowLockout, now, secretRevision = 0, unsettled = [] } = change;
     const changes = compareGates(deployed, planned, now);
-    const verdicts = changes.map((gateChange) => decideGate(gateChange, change));
+    const decisions = changes.map((gateChange) => decideGate(gateChange, change));
     const unmatched = protect
         .filter(
-            (item) => planned.every(isFullyKnown) && verdicts.every(({ related }) => !related.includes(item)),
+            (item) =>
+                planned.every(isFullyKnown) && decisions.every(({ related }) => !related.includes(item)),
         )
         .map((item) => hideItem(item, change));
-    const lockouts = verdicts.flatMap(({ refused }) => refused ?? []);
-    const toConfirm = verdicts.filter(({ needsToken }) => needsToken).map((verdict) => verdict.change);
+    const lockouts = decisions.flatMap(({ refused }) => refused ?? []);
+    const toConfirm = decisions.filter(({ needsToken }) => needsToken).map((decision) => decision.change);
     const removals = (change.removals ?? []).filter(({ items }) => items.length > 0);
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
@@ -90,23 +91,24 @@ export function reviewAccess(change: AccessChange): AccessReview {
         confirmed.length === 0 &&
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
-        !verdicts.some(({ isConfirmed }) => isConfirmed);
-    const doubt =
-        change.hasUnknownItem === true ? formatParagraph("Not known yet: an item of `protect`.") : [];
+        !decisions.some(({ isConfirmed }) => isConfirmed);
+    const tables = changes.map((gateChange) => {
+        const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
+        const result = describeGateChange(gateChange, listValidEntries(uncertain, now));
+        // `protect` only matters where something changes.
+        if (change.hasUnknownItem !== true || result.unknown === undefined) return result;
+        return { ...result, unknown: [...result.unknown, "an item of `protect`"] };
+    });
+    const warnings = [
+        ...decisions.flatMap((decision) => decision.warnings),
+        ...formatConfirmedRemovals(confirmed),
+        ...(isTokenUnused ? [{ text: UNUSED_TOKEN_WARNING }] : []),
+    ];
     return {
-        tables: changes.flatMap((gateChange) => {
-            const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
-            const table = formatGateChange(gateChange, listValidEntries(uncertain, now));
-            return table === undefined ? [] : [table, ...doubt].join("\n");
-        }),
-        warnings: [
-            ...verdicts.flatMap(({ warnings }) => warnings),
-            ...formatConfirmedRemovals(confirmed),
-            ...(isTokenUnused ? [UNUSED_TOKEN_WARNING] : []),
-        ],
+        results: [...tables, { warnings }],
         refusal:
             lockouts.length + unmatched.length + unconfirmed.length === 0
-                ? refuseUndecided(change, verdicts)
+                ? refuseUndecided(change, decisions)
                 : lockoutError({
                       lockouts,
                       unmatched,
@@ -119,21 +121,24 @@ export function reviewAccess(change: AccessChange): AccessReview {
                       ),
                       outcome: change.outcome ?? "Nothing was changed",
                   }),
-        isConfirmed: verdicts.some(({ isConfirmed }) => isConfirmed),
+        isConfirmed: decisions.some(({ isConfirmed }) => isConfirmed),
     };
 }
 
 /** A value that is unknown in an update stays so, and then must not decide whether somebody is locked out. */
-function refuseUndecided(change: AccessChange, verdicts: readonly Verdict[]): PortcullisError | undefined {
+function refuseUndecided(
+    change: ReviewRequest,
+    decisions: readonly GateDecision[],
+): PortcullisError | undefined {
     const { isUpdate = false, hasUnknownItem = false, deployed, planned } = change;
     if (!isUpdate) return undefined;
-    const lockout = verdicts.find(({ undecided }) => undecided)?.undecided;
+    const lockout = decisions.find(({ undecided }) => undecided)?.undecided;
     if (lockout) return undecidedError(formatVictims(lockout), lockout.change.gate);
     const gate = deployed.find((each) => hasUnknownItem && takesAway([each], planned));
     return gate && undecidedError("somebody", { ...gate, unknown: ["an item of `protect`"] });
 }
 
-export function passesUnconfirmed(change: AccessChange): boolean {
+export function passesUnconfirmed(change: ReviewRequest): boolean {
     const { refusal, isConfirmed } = reviewAccess(change);
     return refusal === undefined && !isConfirmed;
 }
@@ -141,7 +146,7 @@ export function passesUnconfirmed(change: AccessChange): boolean {
 /** A leftover value would confirm the same loss again, once that access has come back. */
 const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
 
-interface Verdict {
+interface GateDecision {
     readonly change: GateChange;
     /** The items of `protect` that the gate admits, before or after the change. */
     readonly related: readonly string[];
@@ -150,10 +155,10 @@ interface Verdict {
     readonly refused: Lockout | undefined;
     /** A lock-out that an unknown value may still avert. */
     readonly undecided: Lockout | undefined;
-    readonly warnings: readonly string[];
+    readonly warnings: readonly Warning[];
 }
 
-function decideGate(change: GateChange, request: AccessChange): Verdict {
+function decideGate(change: GateChange, request: ReviewRequest): GateDecision {
     const { gate, before, after } = change;
     const entries: GateEntries = {
         before: before.map(toCaller),
@@ -199,18 +204,20 @@ function decideGate(change: GateChange, request: AccessChange): Verdict {
         warnings: [
             ...(isConfirmed ? [formatConfirmation(found)] : []),
             ...(isLockout && !isFullyKnown(gate) ? [formatUndecidedWarning(lockout)] : []),
-            ...narrowing,
-            ...reduced.map(
-                ({ name, reason }) =>
-                    `This change takes some access to ${gate.title} from ${name}. Check that what remains is enough to deploy: ${reason}.`,
-            ),
-            ...formatNoRightsWarning(change),
-            ...formatUnprotectedWarning(unprotected, gate.title),
+            ...[
+                ...narrowing,
+                ...reduced.map(
+                    ({ name, reason }) =>
+                        `This change takes some access to ${gate.title} from ${name}. Check that what remains is enough to deploy: ${reason}.`,
+                ),
+                ...formatNoRightsWarning(change),
+                ...formatUnprotectedWarning(unprotected, gate.title),
+            ].map((text) => ({ text })),
         ],
     };
 }
 
-function hideItem(item: string, { secretItems = [] }: AccessChange): string {
+function hideItem(item: string, { secretItems = [] }: ReviewRequest): string {
     return secretItems.includes(item) ? "[secret]" : item;
 }
 
@@ -218,7 +225,7 @@ function hideItem(item: string, { secretItems = [] }: AccessChange): string {
 export function changesSecretEntries({
     deployed,
     planned,
-}: Pick<AccessChange, "deployed" | "planned">): boolean {
+}: Pick<ReviewRequest, "deployed" | "planned">): boolean {
     const describeSecrets = (gates: readonly Gate[]): string =>
         gates
             .flatMap(({ id, entries }) =>
@@ -232,16 +239,22 @@ export function changesSecretEntries({
     return before !== "" && before !== describeSecrets(planned);
 }
 
-function formatConfirmation(lockout: Lockout): string {
+function formatConfirmation(lockout: Lockout): Warning {
     const { gate } = lockout.change;
     const who = formatVictims({ ...lockout, removed: [] });
-    return `${CONFIRMED_LOCKOUT}: this change removes the current access to ${gate.title} for ${who}. Remove \`allowLockout\` after this deployment.`;
+    return {
+        kind: "confirmedLockout",
+        text: `${CONFIRMED_LOCKOUT}: this change removes the current access to ${gate.title} for ${who}. Remove \`allowLockout\` after this deployment.`,
+    };
 }
 
-function formatUndecidedWarning(lockout: Lockout): string {
+function formatUndecidedWarning(lockout: Lockout): Warning {
     const { gate } = lockout.change;
     const who = formatVictims(lockout);
-    return `This change might lock ${who} out of ${gate.title}: it depends on ${joinNames(gate.unknown ?? [])}, which the preview does not know yet. \`pulumi up\` checks that before it changes any access, and refuses a lock-out.`;
+    return {
+        kind: "unknown",
+        text: `This change might lock ${who} out of ${gate.title}: it depends on ${joinNames(gate.unknown ?? [])}, which the preview does not know yet. \`pulumi up\` checks that before it changes any access, and refuses a lock-out.`,
+    };
 }
 
 /** Warns about the protected items that keep no whole way in, or if nothing is protected and nobody keeps one. */
@@ -249,7 +262,7 @@ function formatNarrowingWarning(
     change: GateChange,
     entries: GateEntries,
     keptItems: readonly string[],
-    request: AccessChange,
+    request: ReviewRequest,
 ): readonly string[] {
     const { gate, before, lost } = change;
     const reduced = listReduced(change);

@@ -1,7 +1,5 @@
 /** Lists the differences between two versions of a gate as rows, each with the values that differ. */
 import { groupBy } from "../group-by";
-import { sanitizeLine, toShortLine } from "../text/one-line";
-import { wrapText } from "../text/wrap";
 import { excludeEqual, type GateChange } from "./compare";
 import { conditionsOverlap, createCoverageCheck, listOverlapping } from "./coverage";
 import { compareRoles } from "./entry-rights";
@@ -15,16 +13,7 @@ import {
     type Entry,
 } from "./gate";
 import { identifyRole } from "./rights";
-import { LINE_WIDTH } from "./table";
-
-export interface Row {
-    readonly sign: "-" | "+";
-    readonly entry: Entry;
-    readonly who: string;
-    readonly details: readonly string[];
-    /** Whether the row only shows what remains of a narrowed entry, which is no gain. */
-    readonly isRemainder?: boolean;
-}
+import type { Row } from "./result";
 
 /** What it means that an entry lacks a condition, unless it has its own words for that. */
 const UNRESTRICTED = new Map([
@@ -54,17 +43,19 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
         listNotes?: (entry: Entry) => readonly string[],
     ): Row[] => {
         const findCounterpart = createCounterpartSearch(entries.length === 0 ? [] : others);
-        return entries.map((entry) => ({
-            sign,
-            entry,
-            who: entry.who,
-            details: [...describeEntry(entry, findCounterpart(entry), common), ...(listNotes?.(entry) ?? [])],
-        }));
+        return entries.map((entry) =>
+            toRow(sign, entry, entry.who, [
+                ...describeEntry(entry, findCounterpart(entry), common),
+                ...(listNotes?.(entry) ?? []),
+            ]),
+        );
     };
     const toRightsRows = (wanted: Row["sign"]): Row[] =>
         rights
             .filter(({ sign }) => sign === wanted)
-            .map((each) => ({ ...each, who: nameRole(each.entry), details: each.details.map(shortenRight) }));
+            .map(({ sign, entry, details }) =>
+                toRow(sign, entry, nameRole(entry), details.map(shortenRight)),
+            );
     const coverage = createCoverageCheck(after);
     const leftovers = excludeEqual(unsettled, [...before, ...after]).filter(
         ({ conditions, role }) => role?.rights !== undefined || coverage(conditions) !== "all",
@@ -80,21 +71,14 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
     ];
 }
 
-/** Formats the rows. Those that differ only in their names are merged, and no name is left out. */
-export function formatDiff(rows: readonly Row[]): readonly string[] {
-    const merged = new Map<string, { sign: string; details: string; names: Set<string> }>();
-    for (const { sign, entry, who, details: parts } of rows) {
-        const details = entry.isSecret === true ? "" : parts.map(sanitizeLine).join(", ");
-        const row = merged.get(sign + details) ?? { sign, details, names: new Set() };
-        row.names.add(entry.isSecret === true ? "[secret]" : toShortLine(who));
-        merged.set(sign + details, row);
-    }
-    return [...merged.values()].flatMap(({ sign, details, names }) => {
-        const text = [...names].join(", ") + (details === "" ? "" : `: ${details}`);
-        return wrapText(text, LINE_WIDTH - 4).map(
-            (line, index) => `${sign} ${index === 0 ? "" : "  "}${line}`,
-        );
-    });
+function toRow(sign: Row["sign"], entry: Entry, who: string, details: readonly string[]): Row {
+    const words = entry.isSecret === true ? { who: "[secret]", how: "" } : { who, how: details.join(", ") };
+    return { sign, ...words, caller: identifyCaller(entry) };
+}
+
+/** A subject that has two roles counts twice. */
+export function identifyCaller({ who, conditions }: Entry): string {
+    return JSON.stringify([who, conditions.role]);
 }
 
 /** Lists the phrases that all entries share, such as the issuer. The first one is always printed. */

@@ -1,69 +1,40 @@
-/** Formats the table, shown in previews and deployments, of who gains and who loses access at a gate. */
+/** Describes who gains and who loses access at a gate, and names its entries in messages. */
 import { joinNames, joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import type { GateChange } from "./compare";
 import { formatHow, listUnknown, type Entry } from "./gate";
-import { formatHeading, formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
-import { formatDiff, listRows, type Row } from "./rows";
+import type { AccessResult } from "./result";
+import { identifyCaller, listRows } from "./rows";
+import { formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
 
-/**
- * Returns the table, or undefined if nobody gains or loses access.
- * @param unsettled the entries that an unfinished deployment may have left
- */
-export function formatGateChange(change: GateChange, unsettled: readonly Entry[] = []): string | undefined {
+/** @param unsettled the entries that an unfinished deployment may have left */
+export function describeGateChange(change: GateChange, unsettled: readonly Entry[] = []): AccessResult {
     const { gate, before, after } = change;
-    const rows = listRows(change, unsettled);
-    const unknown = listUnknown(gate);
-    if (unknown.length + rows.length === 0) return undefined;
-    const listCallers = (wanted: Row["sign"]): ReadonlySet<string> =>
-        new Set(
-            rows
-                .filter(({ sign, isRemainder }) => sign === wanted && isRemainder !== true)
-                .map(({ entry }) => identifyCaller(entry)),
-        );
-    const [losers, gainers] = [listCallers("-"), listCallers("+")];
-    const unchanged = new Set(before.map(identifyCaller).filter((id) => !losers.has(id) && !gainers.has(id)));
-    const paragraph = (heading: string, items: readonly string[] = []) =>
-        items.length === 0 ? [] : formatParagraph(`${heading} ${joinNames(items)}.`);
+    const { title, unchecked = [] } = gate;
+    const [rows, unknown] = [listRows(change, unsettled), listUnknown(gate)];
+    if (unknown.length + rows.length === 0) return { title };
+    const changed = new Set(rows.flatMap(({ caller, isRemainder }) => (isRemainder === true ? [] : caller)));
+    const unchanged = new Set(before.map(identifyCaller).filter((caller) => !changed.has(caller))).size;
     const valid = new Set(after);
     const invalid = gate.entries.filter((entry) => !valid.has(entry));
-    return [
-        formatHeading(gate.title, { losses: losers.size, gains: gainers.size, unchanged: unchanged.size }),
-        ...formatDiff(rows),
-        ...paragraph("Not known yet:", unknown),
-        ...paragraph(
-            "Credentials that are not valid today:",
-            invalid.length === 0 ? [] : [formatNames(invalid)],
-        ),
-        ...paragraph("Portcullis cannot check", gate.unchecked),
-    ].join("\n");
+    const notes = [
+        ...(invalid.length === 0 ? [] : [`Credentials that are not valid today: ${formatNames(invalid)}.`]),
+        ...(unchecked.length === 0 ? [] : [`Portcullis cannot check ${joinNames(unchecked)}.`]),
+    ];
+    return { title, rows, unchanged, unknown, notes: notes.flatMap(formatParagraph) };
 }
 
 /**
- * Returns the table of what no entry shows, such as a longer session, or undefined if there is nothing.
+ * Describes what no entry shows, such as a longer session.
  * @param gains each `how` says what `who` may newly do
  * @param unknown the arguments that may give more, and that a preview does not know
  */
-export function formatGains(
+export function describeGains(
     title: string,
     gains: readonly AccessEntry[],
     unknown: readonly string[] = [],
-): string | undefined {
-    if (gains.length + unknown.length === 0) return undefined;
-    const rows = gains.map(({ who, how }): Row => ({
-        sign: "+",
-        entry: { who, how: [], conditions: {} },
-        who,
-        details: [how],
-    }));
-    const counts = { losses: 0, gains: new Set(gains.map(({ who }) => who)).size };
-    const doubt = unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`);
-    return [formatHeading(title, counts), ...formatDiff(rows), ...doubt].join("\n");
-}
-
-/** A subject that has two roles counts twice. */
-function identifyCaller({ who, conditions }: Entry): string {
-    return JSON.stringify([who, conditions.role]);
+): AccessResult {
+    return { title, rows: gains.map((gain) => ({ sign: "+", ...gain })), unknown };
 }
 
 /** Returns the printable parts of an entry. */

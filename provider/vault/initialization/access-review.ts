@@ -9,8 +9,8 @@ import { isSecretInput } from "../../engine/secret-inputs";
 import { compareGates, losesEverybody } from "../../shared/access/compare";
 import { rememberDeployer } from "../../shared/access/deployer";
 import { readCondition, type Gate } from "../../shared/access/gate";
-import { reviewAccess, type AccessChange, type AccessReview } from "../../shared/access/review";
-import { markWarnings } from "../../shared/access/text";
+import { reviewAccess, type ReviewRequest, type AccessReview } from "../../shared/access/review";
+import { toWarnings, type Message } from "../../shared/access/result";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
 import {
@@ -32,7 +32,7 @@ import type { VaultInitializationState } from "./state";
 
 type Planned = PlannedInputs<VaultInitializationInputs>;
 
-type Gates = Pick<AccessChange, "deployed" | "planned" | "deployer">;
+type Gates = Pick<ReviewRequest, "deployed" | "planned" | "deployer">;
 
 /** Reviews the first deployment, in which only `protect` can cause a refusal. */
 export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
@@ -70,8 +70,7 @@ export function verifyAccess(
     if (identity !== undefined)
         notes.push(...warnAboutOwnAccess(state, inputs, identity.certificatePem, now));
     const earlier = [...announceHandovers(state, inputs), ...announceStillAdmitted(state, inputs, now)];
-    for (const text of [...review.tables, ...earlier, ...markWarnings([...review.warnings, ...notes])])
-        context.log?.(text);
+    for (const message of [...review.results, ...earlier, toWarnings(notes)]) context.log?.(message);
 }
 
 /** A change of `protect` alone causes no update, so the last inputs are newer than the state. */
@@ -193,7 +192,7 @@ function announceStillAdmitted(
     state: VaultInitializationState,
     inputs: Planned,
     now: Date,
-): readonly string[] {
+): readonly Message[] {
     const administrators = listPrintableAdministrators(state, inputs);
     return state.administrators.flatMap((before) => {
         const { name, certificatePem } = before;
@@ -207,7 +206,7 @@ function announceStillAdmitted(
         const text = `The former certificate of "${name}" can still sign in until ${formatEnd(before)}, through the CA of "${match.name}". To prevent that, remove its common name from \`commonNames\`.`;
         // An entry that comes with this change is meant to take over. An older one may have been forgotten.
         const entry = administrators.find((other) => other.name === match.name);
-        return state.administrators.some((other) => isSameJson(other, entry)) ? markWarnings([text]) : text;
+        return state.administrators.some((other) => isSameJson(other, entry)) ? toWarnings([text]) : text;
     });
 }
 

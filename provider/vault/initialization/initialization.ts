@@ -4,7 +4,6 @@ import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
-import { markWarnings } from "../../shared/access/text";
 import { isHandoverConfirmed, rememberAdministrator, reviewFirstAccess, verifyAccess } from "./access-review";
 import { matchAdministrator, buildExpiryWarning, type Administrator } from "./administrators";
 import type { VaultServer } from "../client/client";
@@ -78,19 +77,15 @@ export const vaultInitialization: ResourceType<
             : undefined;
         // Later deployments are reviewed in `verify`, which has the state.
         const isFirst = Object.keys(previousInputs ?? {}).length === 0;
-        const {
-            refusal,
-            tables = [],
-            warnings = [],
-        } = isFirst ? reviewFirstAccess(keepSecretFlags(checked.inputs, inputs), now) : {};
+        const { refusal, results = [] } = isFirst
+            ? reviewFirstAccess(keepSecretFlags(checked.inputs, inputs), now)
+            : {};
         if (refusal) return { ...checked, failures: [{ property: "protect", reason: refusal.message }] };
-        const lines = [
+        const note = [
             ...(expiryWarning === undefined ? [] : [expiryWarning]),
-            ...tables,
+            ...results,
             ...(isFirst && checked.inputs.adopt === true ? [ADOPTION_NOTE] : []),
-            ...markWarnings(warnings),
         ];
-        const note = lines.length === 0 ? undefined : lines.join("\n");
         return { ...checked, inputs: withShareDefaults(checked.inputs), note };
     },
 

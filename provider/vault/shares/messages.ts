@@ -1,8 +1,7 @@
 /** Tells the operator where a change of the recovery shares stands, and what comes next. */
 import type { VaultInitializationState } from "../initialization/state";
 import { parsePgpKey, readPgpName } from "../initialization/pgp";
-import { formatHeading, formatSignedRows, type AccessEntry } from "../../shared/access/table";
-import { markWarnings } from "../../shared/access/text";
+import { toWarnings, type Message, type Row } from "../../shared/access/result";
 import { locatePage } from "../../shared/manual";
 import type { ShareSet } from "./model";
 import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
@@ -15,34 +14,39 @@ export const UNKNOWN_SHARES_NOTE = `The recovery shares were replaced outside th
 export const SHARES_TITLE = "Vault's recovery";
 
 /** @param keys the PGP keys, old and new, whose names may be printed */
-export function describeStart(live: ShareSet, inputs: ShareInputs, keys: readonly string[]): string {
+export function describeStart(
+    live: ShareSet,
+    inputs: ShareInputs,
+    keys: readonly string[],
+): readonly Message[] {
     const { recipients, threshold } = buildRequest(inputs);
     const leaving = live.holders.filter((holder) => !recipients.includes(holder));
     const joining = recipients.filter((holder) => !live.holders.includes(holder));
     const remaining = live.holders.length - leaving.length;
     const names = new Map(keys.map((key) => [parsePgpKey(key).fingerprint, readPgpName(key)]));
-    const toRow = (holder: string): AccessEntry => ({
+    const toRow = (sign: Row["sign"], holder: string): Row => ({
+        sign,
+        caller: holder,
         who: names.get(holder) ?? "a holder",
         how: `a share, for the PGP key ${holder}`,
     });
-    const gains = joining.map(toRow);
+    const rows = [
+        ...leaving.map((holder) => toRow("-", holder)),
+        ...joining.map((holder) => toRow("+", holder)),
+    ];
     if (threshold < live.threshold)
-        gains.push({
+        rows.push({
+            sign: "+",
             who: `any ${threshold} holders`,
             how: `a root token, which needs ${live.threshold} today`,
         });
-    const table = [
-        formatHeading(SHARES_TITLE, { losses: leaving.length, gains: gains.length, unchanged: remaining }),
-        ...formatSignedRows("-", leaving.map(toRow)),
-        ...formatSignedRows("+", gains),
-    ];
     const shortfall = `${live.threshold} of today's holders must consent, but only ${remaining} would remain. So ${live.threshold - remaining} of those who leave must consent too: nothing else can replace the shares.`;
     return [
-        ...(leaving.length + gains.length === 0 ? [] : table),
+        { title: SHARES_TITLE, rows, unchanged: remaining },
         `This update starts to replace the recovery shares with ${recipients.length} new ones, of which a recovery needs ${threshold}.`,
         `Next, today's holders consent. Their shares stay live until the new ones are verified. ${SEE_GUIDE}`,
-        ...markWarnings(leaving.length > 0 && remaining < live.threshold ? [shortfall] : []),
-    ].join("\n");
+        toWarnings(leaving.length > 0 && remaining < live.threshold ? [shortfall] : []),
+    ];
 }
 
 export function describeHoldersStep(state: VaultInitializationState): string {

@@ -2,7 +2,8 @@
 import { findChangedProperties, isSameJson } from "../../engine/changes";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { isSecretInput } from "../../engine/secret-inputs";
-import { formatGains } from "../../shared/access/text";
+import type { Message } from "../../shared/access/result";
+import { describeGains } from "../../shared/access/text";
 import type { PlannedInputs } from "../../engine/resource";
 import { invalidInput } from "../../shared/errors";
 import { PGP_KEYS_NEEDED, RECOVERY_INPUTS, type VaultInitializationInputs } from "../initialization/inputs";
@@ -41,10 +42,13 @@ export async function assertSharesCanChange(
     await assertKeysCanEncrypt(inputs.pgpKeys, state.product, now);
 }
 
-export function describeNextStep(state: VaultInitializationState, planned: Planned): string | undefined {
+export function describeNextStep(
+    state: VaultInitializationState,
+    planned: Planned,
+): Message | readonly Message[] | undefined {
     const inputs = pickKnownInputs(planned);
     const unknown = RECOVERY_INPUTS.filter((property) => hasUnknown(planned[property]));
-    if (inputs === undefined) return formatGains(SHARES_TITLE, [], unknown);
+    if (inputs === undefined) return describeGains(SHARES_TITLE, [], unknown);
     const keys = isSecretInput("pgpKeys", planned, state)
         ? []
         : [state.pgpKeys ?? [], inputs.pgpKeys ?? []].flat();

@@ -15,6 +15,7 @@ import { createOpensslAuthority } from "../../../tools/services/pki/openssl-auth
 import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
 import { rootFromShares, signedIn } from "../../support/vault/vault-root";
 import { useVaultScene, type VaultScene } from "../../support/vault/vault-scene";
+import { logTo } from "../../support/shared/results";
 
 describe("VaultInitialization on OpenBao", function () {
     this.timeout(180_000);
@@ -127,7 +128,7 @@ describe("VaultInitialization on OpenBao", function () {
         const creating = vaultInitialization.create(checkedInputs(scene.given(address)), {
             ...context,
             client,
-            log: (sentence) => told.push(sentence),
+            log: logTo(told),
         });
         try {
             await sleep(3_000);

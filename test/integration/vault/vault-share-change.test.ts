@@ -15,6 +15,7 @@ import { checkedInputs, contextOf, type State } from "../../support/vault/initia
 import { submitShares } from "../../support/vault/share-holders";
 import { rootFromShares, signedIn } from "../../support/vault/vault-root";
 import { useVaultScene, type EmptyNode, type VaultScene } from "../../support/vault/vault-scene";
+import { toText } from "../../support/shared/results";
 
 const ROTATION = "sys/rotate/recovery";
 const responseSchema = z.object({ data: z.record(z.string(), z.unknown()) });
@@ -37,7 +38,10 @@ describe("a change of recovery shares", function () {
         const pgpKeys = holders.map((index) => scene.pgp.holders[index]?.publicKey);
         inputs = checkedInputs(scene.given(node.server.url, { nodes: 1, pgpKeys, ...more }));
     }
-    const context = () => ({ ...contextOf(scene.alice), log: (text: string) => (log += text) });
+    const context = () => ({
+        ...contextOf(scene.alice),
+        log: (message: Parameters<typeof toText>[0]) => (log += toText(message)),
+    });
     const preview = () => vaultInitialization.diff(state, inputs, new Date());
     const create = async () => ({ state } = await vaultInitialization.create(inputs, context()));
     const refresh = async () =>
@@ -90,12 +94,12 @@ describe("a change of recovery shares", function () {
             describeInitializationAccess("v", inputs, state)?.gates[0]?.recovery ?? "";
         declare([0, 1, 2, 3]);
         assert.match(
-            preview().note ?? "",
+            toText(preview().note),
             /1 gains access, 3 unchanged\n\+ holder-4 [^]*4 new ones, of which a recovery needs 3\./,
         );
         await up();
         assert.match(describeRecovery(), /2 of the 3/);
-        assert.match(preview().note ?? "", /need consent\. 2 of today's/);
+        assert.match(toText(preview().note), /need consent\. 2 of today's/);
         const [first = "", second = ""] = await decrypt(state);
         await submitShares(state, [first]);
         await callVaultApi(state.address, "POST", "auth/token/revoke", {
@@ -105,7 +109,7 @@ describe("a change of recovery shares", function () {
         await submitShares(await up(), [second]);
         await assert.rejects(submitShares({ ...state, shareStep: "verification" }, [first]), /HTTP 403/);
         const verifying = await up();
-        assert.match(preview().note ?? "", /need verification\. 3 of the new/);
+        assert.match(toText(preview().note), /need verification\. 3 of the new/);
         assert.ok(await makeRoot(state));
         await verify(3);
         assert.ok(await makeRoot(await refresh()));
@@ -117,7 +121,7 @@ describe("a change of recovery shares", function () {
 
         declare([4, 3, 2]);
         assert.match(
-            preview().note ?? "",
+            toText(preview().note),
             /warning: 3 of today's holders must consent, but only 2 would remain/,
         );
         const { encryptedShares } = state;
@@ -140,7 +144,7 @@ describe("a change of recovery shares", function () {
         await consent();
         await up();
         declare([0, 1, 2]);
-        assert.match(preview().note ?? "", /cancels the change/);
+        assert.match(toText(preview().note), /cancels the change/);
         assert.deepEqual(await up(), initial);
         assert.equal((await call("GET", `${ROTATION}/init`)).started, false);
         await assert.rejects(call("GET", `${ROTATION}/backup`), /no backed-up keys/);
@@ -224,7 +228,7 @@ describe("a change of recovery shares", function () {
         assert.equal((await up()).shareStep, undefined);
         assert.equal((await call("GET", "portcullis/initialization")).encryptedShares, undefined);
         assert.deepEqual(preview().changed, []);
-        assert.match(preview().note ?? "", /replaced outside this stack/);
+        assert.match(toText(preview().note), /replaced outside this stack/);
 
         declare([0, 1, 3], { shareGeneration: 2 });
         await submitShares(await up(), byHand.slice(1));

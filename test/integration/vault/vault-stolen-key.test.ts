@@ -8,6 +8,7 @@ import { callVaultApi } from "../../../tools/services/vault/vault-calls";
 import { checkedInputs, contextOf, type State } from "../../support/vault/initialization-context";
 import { rootFromShares, signedIn } from "../../support/vault/vault-root";
 import { useVaultScene, type EmptyNode, type VaultScene } from "../../support/vault/vault-scene";
+import { logTo } from "../../support/shared/results";
 
 const created = z.object({ auth: z.object({ client_token: z.string() }) });
 
@@ -64,7 +65,7 @@ describe("a cluster whose administrator's key was stolen", function () {
         const inputs = checkedInputs(scene.given(address, args));
         const context = {
             ...contextOf(as, recoveryToken === undefined ? {} : { recoveryToken }),
-            log: (text: string) => warnings.push(text),
+            log: logTo(warnings),
         };
         state = hasState
             ? await vaultInitialization.update(address, state, inputs, context)

@@ -14,6 +14,7 @@ import { checkArchive } from "../../../../provider/vault/snapshot/archive/archiv
 import { contextOf, type State } from "../../../support/vault/initialization-context";
 import { TEST_SERVER, type IssuedKeyPair } from "../../../../tools/services/pki/openssl-authority";
 import { useVaultScene, type VaultScene } from "../../../support/vault/vault-scene";
+import { logTo } from "../../../support/shared/results";
 
 describe("a new release of a cluster's nodes", function () {
     this.timeout(120_000);
@@ -58,7 +59,7 @@ describe("a new release of a cluster's nodes", function () {
         const state = from(address, folder);
         const told: string[] = [];
         const { client, ...others } = contextOf(person);
-        const context = { ...others, client: () => client, log: (sentence: string) => told.push(sentence) };
+        const context = { ...others, client: () => client, log: logTo(told) };
         await nodeRelease.update("vault", state, { ...state, ...changes }, context);
         return { told, folder };
     };

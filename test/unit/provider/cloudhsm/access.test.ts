@@ -5,6 +5,7 @@ import { quorumPolicy } from "../../../../provider/cloudhsm/quorum-policy";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { admitsCaller } from "../../../../provider/shared/access/admits";
 import { makeApprovers } from "../../../support/cloudhsm/quorum";
+import { toText } from "../../../support/shared/results";
 
 const keys = makeApprovers(6).map(({ publicPem }) => publicPem);
 const [alice, bob, carol, dave, erin, frank] = ["Alice", "bob", "carol", "dave", "erin", "frank"].map(
@@ -19,8 +20,8 @@ const deployed = {
 const aliceWithNewKey = { ...alice, sshKeys, quorumKey: frank?.quorumKey };
 
 function check(change: object, last: object = deployed): { refusal: string; note: string } {
-    const { failures, note = "" } = quorumPolicy.check({ ...deployed, ...change }, new Date(), last);
-    return { refusal: failures.map(({ reason }) => reason.replace(/\s+/g, " ")).join(), note };
+    const { failures, note } = quorumPolicy.check({ ...deployed, ...change }, new Date(), last);
+    return { refusal: failures.map(({ reason }) => reason.replace(/\s+/g, " ")).join(), note: toText(note) };
 }
 
 describe("a change of the approvers", () => {

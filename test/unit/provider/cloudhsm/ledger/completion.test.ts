@@ -10,6 +10,7 @@ import { manifestText } from "../../../../../provider/cloudhsm/manifest/manifest
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import { useTemporaryFolders } from "../../../cleanup";
 import { APPROVERS, buildManifest, CLUSTER, FakeCluster, POLICY, signManifest } from "../fake-cluster";
+import { logTo } from "../../../../support/shared/results";
 
 const createFolder = useTemporaryFolders();
 let cluster: FakeCluster;
@@ -37,7 +38,7 @@ function approve(username: string, more = {}) {
 }
 
 async function startJob(states: readonly ApprovedOperationState[], isDeployment = true) {
-    const context = { ...cluster.createContext(), log: (line: string) => void printed.push(line) };
+    const context = { ...cluster.createContext(), log: logTo(printed) };
     if (isDeployment) context.declared.markDeployment();
     for (const state of states) {
         context.declared.add(approvedOperation.token, { inputs: state, last: state });

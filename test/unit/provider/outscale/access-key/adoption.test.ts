@@ -7,6 +7,7 @@ import { findRevivals, type Revival } from "../../../../../provider/outscale/acc
 import type { KeySettings } from "../../../../../provider/outscale/access-key/account-keys";
 import { OUTSIDE, rejection, startProcess } from "../../../../support/outscale/outscale";
 import { accountWithClock, after, dateAfter, inputs, keysOf, putKey } from "./access-key-fixture";
+import { logTo } from "../../../../support/shared/results";
 
 describe("what a key would get", () => {
     test.each<[string, Partial<KeySettings>, Partial<KeySettings>, Revival[]]>([
@@ -74,7 +75,7 @@ function byHand(account: OutscaleAccount, request: object): void {
 test("a preview and an update warn if a key that was ended by hand works again", async () => {
     const { account } = accountWithClock();
     const logged: string[] = [];
-    const open = () => ({ ...startProcess(account).context, log: (text: string) => void logged.push(text) });
+    const open = () => ({ ...startProcess(account).context, log: logTo(logged) });
     const wanted = inputs({ userName: "ci" });
     const { id, state } = await accessKey.create(wanted, open());
     expect(accessKey.diff(state, inputs({ userName: "ci", tag: "new" }), after(1)).note).toBeUndefined();
@@ -207,7 +208,7 @@ describe("the removal of an adopted key", () => {
     async function remove(account: OutscaleAccount, state: AccessKeyState, day = 0): Promise<string> {
         const printed: string[] = [];
         const { context } = startProcess(account, { now: () => after(day) });
-        await accessKey.delete("", state, { ...context, log: (text) => printed.push(text) });
+        await accessKey.delete("", state, { ...context, log: logTo(printed) });
         return printed.join();
     }
 

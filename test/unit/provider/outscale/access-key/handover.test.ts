@@ -8,6 +8,7 @@ import { OUTSIDE, startProcess } from "../../../../support/outscale/outscale";
 import { assessResources } from "../../../../support/status/assess-resources";
 import { accountWithClock, dateAfter, inputs, keysOf, putKey } from "./access-key-fixture";
 import { inputs as auditInputs } from "./key-audit-fixture";
+import { logTo } from "../../../../support/shared/results";
 
 const ROTATING = { userName: "ci", lifetime: "90d", overlap: "7d" };
 const formatDay = (day: number): string => `${dateAfter(day).slice(0, 10)} 12:00 UTC`;
@@ -31,7 +32,7 @@ async function deployKey(args: object = ROTATING) {
             if (changed.length > 0)
                 state = await accessKey.update(created.id, state, wanted, {
                     ...connect(),
-                    log: (line) => void lines.push(line),
+                    log: logTo(lines),
                 });
             expect(accessKey.diff(state, wanted, now()).changed).toEqual([]);
             return { changed, preview: note, printed: lines.join("\n") };

@@ -4,6 +4,7 @@ import { keyAudit } from "../../../../../provider/outscale/access-key/key-audit"
 import { OUTSIDE, rejection, startProcess } from "../../../../support/outscale/outscale";
 import { accountWithClock, after, dateAfter, putKey } from "./access-key-fixture";
 import { create, endOf, inputs } from "./key-audit-fixture";
+import { logTo } from "../../../../support/shared/results";
 
 describe("what it gives back", () => {
     test("is nothing where somebody has moved the date since, or where what was found is over", async () => {
@@ -39,7 +40,7 @@ describe("what it leaves as it is", () => {
         const printed: string[] = [];
         await keyAudit.delete(id, state, {
             ...startProcess(account).context,
-            log: (text) => printed.push(text),
+            log: logTo(printed),
         });
         expect([endOf(account, own), endOf(account, key)]).toEqual([
             after(80).getTime(),

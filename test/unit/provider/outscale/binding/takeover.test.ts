@@ -3,11 +3,12 @@ import { expect, test } from "@jest/globals";
 import { REGISTRY } from "../../../../../provider/registry";
 import { newAccount, startProcess } from "../../../../support/outscale/outscale";
 import { dateAfter, putKey } from "../access-key/access-key-fixture";
+import { logTo, toText } from "../../../../support/shared/results";
 
 test.each([
     [10, /shortens its life\. Now: ACTIVE, until/],
     [30, /^$/],
-    [50, /extends its life\. Now: ACTIVE, until.*\nWho gets in .*: 1 gains access\n/],
+    [50, /^Who gets in .*: 1 gains access\n[^]*extends its life\. Now: ACTIVE, until/],
 ])("a key with 30 days left is declared with %i, and the date is not quoted", async (days, expected) => {
     const account = newAccount();
     const adoptId = putKey(account, { ExpirationDate: dateAfter(30) });
@@ -15,8 +16,8 @@ test.each([
     const { type } = REGISTRY["outscale:AccessKey"];
     const result = await type.checkInRun?.({ adoptId, expirationDate }, {}, startProcess(account).context);
     expect(result?.failures).toEqual([]);
-    expect(result?.warning ?? "").toMatch(expected);
-    expect(result?.warning ?? "").not.toContain(expirationDate.slice(0, 10));
+    expect(toText(result?.warning)).toMatch(expected);
+    expect(toText(result?.warning)).not.toContain(expirationDate.slice(0, 10));
 });
 
 test.each([
@@ -28,7 +29,7 @@ test.each([
         const mishap = (name: string) => (isDenied && name === call ? "denied" : undefined);
         const { context } = startProcess(newAccount(), { mishap });
         const lines: string[] = [];
-        const log = (line: string) => void lines.push(line);
+        const log = logTo(lines);
         const result = await REGISTRY[token].type.checkInRun?.(given, {}, { ...context, log });
         expect(result?.failures).toEqual([]);
         expect(lines).toEqual(isDenied ? [expect.stringContaining(`may not call ${call}, so`)] : []);

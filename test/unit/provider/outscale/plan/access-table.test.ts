@@ -4,6 +4,7 @@ import { UNKNOWN } from "../../../../../provider/engine/resource";
 import { apiAccessPlan } from "../../../../../provider/outscale/plan/api-access-plan";
 import { fingerprintSha1 } from "../../../../../provider/pki/x509/pem";
 import { authority, NOW } from "../../../../support/pki/certificates";
+import { toText } from "../../../../support/shared/results";
 
 const UNTIL = "2027-06-15T12:00:00.000Z";
 const pems = { gate: "", other: "", twin: "" };
@@ -42,7 +43,7 @@ function tell(
         );
         expect(failures).toEqual([]);
         last = inputs;
-        return note;
+        return toText(note) || undefined;
     });
 }
 const ANYONE = '  anyone                with a certificate of "gate", from anywhere';

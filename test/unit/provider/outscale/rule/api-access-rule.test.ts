@@ -7,6 +7,7 @@ import {
 } from "../../../../../provider/outscale/rule/api-access-rule";
 import { accessOf, putCa, rejection, setRules } from "../../../../support/outscale/outscale";
 import { holders, account, caId, inputs, start, state, put, ids, useAccountWithCa } from "./rule-fixture";
+import { logTo } from "../../../../support/shared/results";
 
 useAccountWithCa();
 const world = (): string => ids()[0] ?? "";
@@ -252,7 +253,7 @@ describe("delete", () => {
         );
         const [{ context }, printed] = [start(), Array<string>()];
         context.declared.hasProgram = hasProgram;
-        await apiAccessRule.delete(id, created.state, { ...context, log: (text) => printed.push(text) });
+        await apiAccessRule.delete(id, created.state, { ...context, log: logTo(printed) });
         expect(live(id)).toMatchObject({ Cns: cns });
         expect(printed).toEqual([expect.stringMatching(told)]);
     });

@@ -1,7 +1,8 @@
 /** What confirms a lock-out and what does not, and which changes that are no lock-out get a warning. */
 import { expect, test } from "@jest/globals";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
-import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
+import type { ReviewRequest } from "../../../../../provider/shared/access/review";
+import { printReview } from "../../../../support/shared/results";
 import { toRole } from "../../../../support/shared/access";
 
 const toGate = (entries: Entry[], id = "main"): Gate => ({
@@ -18,8 +19,8 @@ const from = (within: string, changes: Partial<Entry> = {}): Entry => ({
     conditions: { address: { within } },
     ...changes,
 });
-const review = (before: Entry[], after: Entry[], changes: Partial<AccessChange> = {}) =>
-    reviewAccess({
+const review = (before: Entry[], after: Entry[], changes: Partial<ReviewRequest> = {}) =>
+    printReview({
         deployed: [toGate(before)],
         planned: [toGate(after)],
         protect: [],
@@ -44,7 +45,7 @@ test("the value of allowLockout is tied to the gate, to what remains of a range,
     expect(new Set(tokens.filter(Boolean)).size).toBe(tokens.length);
 });
 
-test.each<[string, Entry[], Entry[], Partial<AccessChange>, boolean]>([
+test.each<[string, Entry[], Entry[], Partial<ReviewRequest>, boolean]>([
     ["a change that an earlier review has confirmed", [office], [moved], { wasConfirmed: true }, false],
     [
         "keeping only who an unfinished update was adding",

@@ -3,7 +3,8 @@ import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { admitsCaller } from "../../../../../provider/shared/access/admits";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
-import { reviewAccess, type AccessChange } from "../../../../../provider/shared/access/review";
+import type { ReviewRequest } from "../../../../../provider/shared/access/review";
+import { printReview } from "../../../../support/shared/results";
 
 const NOW = new Date("2027-01-01T00:00:00Z");
 const range = (who: string, within: string): Entry => ({
@@ -26,8 +27,8 @@ const gate = (entries: Entry[], more: Partial<Gate> = {}): Gate => ({
     recovery: "ask the owner",
     ...more,
 });
-const review = (before: Entry[] | undefined, after: Entry[] | Gate, more: Partial<AccessChange> = {}) =>
-    reviewAccess({
+const review = (before: Entry[] | undefined, after: Entry[] | Gate, more: Partial<ReviewRequest> = {}) =>
+    printReview({
         deployed: before === undefined ? [] : [gate(before)],
         planned: [Array.isArray(after) ? gate(after) : after],
         protect: [],

@@ -1,6 +1,7 @@
 /** Which changes of a setting are gains, and how their rows read. */
 import { expect, test } from "@jest/globals";
-import { formatGains } from "../../../../../provider/shared/access/text";
+import { formatTable } from "../../../../../provider/shared/access/result";
+import { describeGains as toResult } from "../../../../../provider/shared/access/text";
 import { listGains, type Gain, type Setting } from "../../../../../provider/shared/access/unchecked";
 
 const [MAY, SO, LIFTED] = [{ may: "enter" }, { so: "more" }, { lifted: "more" }];
@@ -38,11 +39,13 @@ test("the table names every new item, however many there are", () => {
     const value = Array.from({ length: 40 }, (_, index) => `item${index}`);
     for (const gain of [MAY, SO]) {
         const gains = listGains({ argument: "a", gain, last: { value: [] }, setting: { value } });
-        expect(formatGains("x", gains)?.match(/item\d+/g)).toEqual(value);
+        expect(formatTable(toResult("x", gains))?.match(/item\d+/g)).toEqual(value);
     }
 });
 
 test("a value that is not known yet is not reported as unchanged", () => {
-    expect(formatGains("x", [], ["a"])).toBe("Who gets in at x: not known yet\n  Not known yet: a.");
-    expect(formatGains("x", [])).toBeUndefined();
+    expect(formatTable(toResult("x", [], ["a"]))).toBe(
+        "Who gets in at x: not known yet\n  Not known yet: a.",
+    );
+    expect(formatTable(toResult("x", []))).toBeUndefined();
 });

@@ -10,6 +10,7 @@ import {
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { currentAuthority, type CurrentAuthority, type Pair } from "../../../../support/pki/certificates";
 import { checkedInputs, contextOf, type State } from "../../../../support/vault/initialization-context";
+import { logTo, toText } from "../../../../support/shared/results";
 
 const DAY = 86_400_000;
 let authority: CurrentAuthority;
@@ -55,7 +56,7 @@ function preview(state: State, inputs: object, hasProgram = true, context = sign
     context.declared.hasProgram = hasProgram;
     const checked = vaultInitialization.check(inputs, new Date(), state);
     expect(checked.failures).toEqual([]);
-    verifyAccess(state, checked.inputs, { ...context, log: (line) => lines.push(line) });
+    verifyAccess(state, checked.inputs, { ...context, log: logTo(lines) });
     return lines.join("\n");
 }
 
@@ -163,7 +164,7 @@ describe("a change of administrators", () => {
     test("shows the first ones, and checks `protect` against them", () => {
         const check = (protect: string[]) =>
             vaultInitialization.check(given({ ada: "ada" }, { protect }), new Date(), {});
-        expect(check(["ada"]).note).toMatch(/\+ ada: with the certificate \w{8}, until 2060-01-01/);
+        expect(toText(check(["ada"]).note)).toMatch(/\+ ada: with the certificate \w{8}, until 2060-01-01/);
         expect(check(["nodes"]).failures[0]?.reason).toMatch(
             /`protect` lists nodes, which would have no access/,
         );

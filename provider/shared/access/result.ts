@@ -1,0 +1,101 @@
+/** Describes what a change does at a gate, as data, and formats it as the table of who gains and loses access. */
+import { joinNames } from "../text/join-names";
+import { sanitizeLine, toShortLine } from "../text/one-line";
+import { wrapText } from "../text/wrap";
+import { formatCounts, formatParagraph, LINE_WIDTH, type Counts } from "./table";
+
+export interface Row {
+    readonly sign: "-" | "+";
+    readonly who: string;
+    /** Such as "with their certificates, from anywhere". It may be empty. */
+    readonly how: string;
+    /** Rows count once for each caller. Default: `who`. */
+    readonly caller?: string;
+    /** Whether the row only shows what remains of a narrowed entry, which is no gain. Default: false. */
+    readonly isRemainder?: boolean;
+}
+
+export const WARNING_KINDS = ["confirmedLockout", "confirmedRemoval", "openToStrangers", "unknown"] as const;
+
+export interface Warning {
+    readonly text: string;
+    /** What a verdict must take from it. "unknown": it depends on a value that the preview lacks. Default: nothing. */
+    readonly kind?: (typeof WARNING_KINDS)[number];
+}
+
+/** Without rows, unknown values and notes, a result has no table. */
+export interface AccessResult {
+    /** Completes "Who gets in at". Without it, the table has no heading. */
+    readonly title?: string;
+    /** Names the account, its region and the key's source. A fleet compares its accounts' tables without it. */
+    readonly account?: string | undefined;
+    readonly rows?: readonly Row[];
+    /** How many callers neither lose nor gain anything. */
+    readonly unchanged?: number;
+    /** What decides access, and cannot be seen. With any, the rows may be incomplete. */
+    readonly unknown?: readonly string[];
+    /** The lines below the rows, wrapped and indented. */
+    readonly notes?: readonly string[];
+    readonly warnings?: readonly Warning[];
+}
+
+/** What a component or a resource prints. Text is a note that no verdict depends on. */
+export type Message = string | AccessResult;
+
+export function countRows(rows: readonly Row[] = []): Counts {
+    const count = (wanted: Row["sign"]): number =>
+        new Set(
+            rows
+                .filter(({ sign, isRemainder }) => sign === wanted && isRemainder !== true)
+                .map(({ who, caller = who }) => caller),
+        ).size;
+    return { losses: count("-"), gains: count("+") };
+}
+
+/** Returns the table, or undefined if the result has none. */
+export function formatTable(result: AccessResult): string | undefined {
+    const { title, account, rows = [], unchanged = 0, unknown = [], notes = [] } = result;
+    if (rows.length + unknown.length + notes.length === 0) return undefined;
+    const counts =
+        formatCounts({ ...countRows(rows), unchanged }) ||
+        (unknown.length > 0 ? "not known yet" : "no change");
+    return [
+        ...(title === undefined ? [] : [`Who gets in at ${toShortLine(title)}: ${counts}`]),
+        ...(account === undefined ? [] : [`  (${sanitizeLine(account)})`]),
+        ...formatDiff(rows),
+        ...(unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`)),
+        ...notes,
+    ].join("\n");
+}
+
+/**
+ * Formats the rows. Those that differ only in their names are merged, and no name is left out. Every line has the sign,
+ * so that GitHub colours all of a wrapped row.
+ */
+export function formatDiff(rows: readonly Row[]): readonly string[] {
+    const merged = new Map<string, { sign: string; how: string; names: Set<string> }>();
+    for (const { sign, who, how } of rows) {
+        const row = merged.get(sign + how) ?? { sign, how: sanitizeLine(how), names: new Set() };
+        row.names.add(toShortLine(who));
+        merged.set(sign + how, row);
+    }
+    return [...merged.values()].flatMap(({ sign, how, names }) => {
+        const text = [...names].join(", ") + (how === "" ? "" : `: ${how}`);
+        return wrapText(text, LINE_WIDTH - 4).map(
+            (line, index) => `${sign} ${index === 0 ? "" : "  "}${line}`,
+        );
+    });
+}
+
+export function toWarnings(texts: readonly string[]): AccessResult {
+    return { warnings: texts.map((text) => ({ text })) };
+}
+
+/** Formats a provider's messages, which are plain lines. */
+export function formatMessages(messages: Message | readonly Message[] = []): readonly string[] {
+    return [messages].flat().flatMap((message) => {
+        if (typeof message === "string") return message;
+        const warnings = (message.warnings ?? []).map(({ text }) => `warning: ${text}`);
+        return [formatTable(message) ?? [], warnings].flat();
+    });
+}
