@@ -3,6 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { createServer as createTlsServer } from "node:https";
 import { text } from "node:stream/consumers";
 import timers from "node:timers/promises";
+import { DefaultRateLimiter } from "@smithy/core/retry";
 import { listen } from "../../../emulators/shared/listening";
 import type { Pair } from "../shared/holders";
 import { parseCall, type Answer, type Call, type Failure } from "./failures";
@@ -82,6 +83,9 @@ function hurryTimers() {
     let timeouts: (() => void)[] = [];
     // AWS's clients pause for a random part of their limit, and Vault's for less than a second.
     Math.random = () => 0.001;
+    // Once they were throttled, they also wait for their turn.
+    const realTurn = Object.getOwnPropertyDescriptors(DefaultRateLimiter.prototype);
+    DefaultRateLimiter.prototype.getSendToken = () => Promise.resolve();
     // OUTSCALE's client pauses with this.
     Object.assign(timers, { setTimeout: () => realSleep(0) });
     const hurried = (run: (...args: unknown[]) => void, delay = 0, ...args: unknown[]) => {
@@ -99,6 +103,7 @@ function hurryTimers() {
             Object.assign(globalThis, { setTimeout: realTimeout });
             Object.assign(timers, { setTimeout: realSleep });
             Math.random = realRandom;
+            Object.defineProperties(DefaultRateLimiter.prototype, realTurn);
         },
     };
 }
