@@ -9,6 +9,7 @@ import {
     explainAwsFailure,
     isThrottled,
 } from "../../shared/https/aws-client";
+import { readBody } from "../../shared/https/send-request";
 import { collectXml } from "./xml-answer";
 
 /** By the prefix of their IAM actions. The build ships only the commands whose names the sources have in quotes. */
@@ -119,7 +120,7 @@ export function createAwsApi(
             region,
             retryMode: "adaptive",
             maxAttempts: 8,
-            ...(isXml && { streamCollector: collectXml }),
+            streamCollector: isXml ? collectXml : readBody,
             ...(endpoint !== undefined && { endpoint }),
             ...config,
         });

@@ -1,5 +1,6 @@
 /** Sends one HTTP request and reads its response, within one deadline. */
 import type { Agent, ClientRequest, IncomingMessage } from "node:http";
+import type { Readable } from "node:stream";
 import { toTransportFailure, TransportFailure } from "./failure";
 import { startRequest } from "./request";
 import { LIMITS } from "../input/limits";
@@ -73,7 +74,8 @@ function watchConnection(outgoing: ClientRequest): () => boolean {
     return () => isConnected;
 }
 
-async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {
+/** @throws TransportFailure `tooLarge` */
+export async function readBody(incoming: Readable): Promise<Buffer> {
     const chunks: Buffer[] = [];
     let size = 0;
     for await (const bytes of incoming as AsyncIterable<Buffer>) {
@@ -81,6 +83,10 @@ async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {
         if (size > LIMITS.response.bytes) throw new TransportFailure("tooLarge", true);
         chunks.push(bytes);
     }
+    return Buffer.concat(chunks);
+}
+
+async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {
     const headers: Record<string, string | undefined> = {};
     for (const [name, value] of Object.entries(incoming.headers)) {
         headers[name] = Array.isArray(value) ? value.join(", ") : value;
@@ -89,6 +95,6 @@ async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {
         status: incoming.statusCode ?? 0,
         headers,
         cookies: incoming.headers["set-cookie"] ?? [],
-        body: Buffer.concat(chunks).toString("utf8"),
+        body: (await readBody(incoming)).toString("utf8"),
     };
 }

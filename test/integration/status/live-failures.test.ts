@@ -75,7 +75,8 @@ function readProbeSources(): [type: string, sources: ListProbes[]][] {
 
 /** Says what is wrong with the finding of a probe whose call has failed, if anything is. */
 function judge(type: string, { name }: Call, failure: string, finding?: LiveFinding, healthy?: LiveFinding) {
-    if (failure === "throttled" && /credentials|Grant /.test(finding?.remedy ?? "")) return "blames the caller";
+    if (failure === "throttled" && /credentials|Grant /.test(finding?.remedy ?? ""))
+        return "blames the caller";
     const isNewRight = name !== "sts:GetCallerIdentity" && RELEASED[type]?.test(name) !== true;
     if (isNewRight && finding?.state === "attention" && failure !== "not found") return "is not unknown";
     if (!isNewRight || failure !== "denied") {

@@ -240,7 +240,11 @@ describe("the SSH components", () => {
         ["unknown", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE }],
         ["attention", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE, GetFunction: NOT_FOUND }],
         ["unknown", "The request failed", { policy: toJson({ Policy: "?" }) }],
-        ["attention", "A part whose request failed.", { policy: toJson({ Policy: "?" }), DescribeKey: NOT_FOUND }],
+        [
+            "attention",
+            "A part whose request failed.",
+            { policy: toJson({ Policy: "?" }), DescribeKey: NOT_FOUND },
+        ],
         ["unknown", "Grant this role lambda:GetPolicy.", { policy: ACCESS_DENIED }],
         ["unknown", "lambda:GetPolicy is not AWS's", { policy: toJson({}) }],
         ["unknown", "lambda:GetFunction is not AWS's", { GetFunction: toJson({}) }],
