@@ -17,10 +17,11 @@ export function explainExpiredAuthority(
     const [pem] = saved?.authorityPems ?? [];
     const end = pem === undefined ? undefined : readValidityPeriod(pem).notAfter;
     if (end === undefined || end > now) return undefined;
-    const rules = saved?.lastDeployment.rules.filter(({ ruleId }) => ruleId !== undefined) ?? [];
+    const recorded = saved?.lastDeployment.rules.filter(({ ruleId }) => ruleId !== undefined) ?? [];
+    const rules = recorded.length === 0 ? undefined : toCertificateRules(recorded);
     return new PortcullisError({
         code: "Lockout",
         problem: `The account refuses Pulumi's calls: its CA expired on ${end.toISOString().slice(0, 10)}, so it accepts none of that CA's certificates. The account was not changed.`,
-        remedy: `\`pulumi up\` uploads the renewed CA, but ${describeWayBack(rules.length === 0 ? undefined : toCertificateRules(rules))}. Then hand out the new certificates.`,
+        remedy: `\`pulumi up\` uploads the renewed CA, but ${describeWayBack(rules)}. Then hand out the new certificates.`,
     });
 }

@@ -5,8 +5,8 @@ import type { PresentedCertificateArgs } from "./shared";
 
 export interface SdkProfileArgs {
     /**
-     * The profile's format. Default: `"sdk"`, the only one, for octl, the SDKs, the Terraform provider and this package.
-     * osc-cli can read such a profile if it has neither a certificate nor an endpoint.
+     * The profile's format. Default: `"sdk"`, the only one, for octl, the SDKs, the Terraform provider and this
+     * package. osc-cli can read such a profile if it has neither a certificate nor an endpoint.
      */
     client?: pulumi.Input<"sdk">;
     /** The profile's name. A change replaces the profile. */

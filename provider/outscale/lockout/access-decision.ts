@@ -44,9 +44,9 @@ export interface Identity {
     readonly sourceIp?: string | undefined;
     /** The client certificate that the caller presents. Default: none. */
     readonly certificatePem?: string | undefined;
-    /** @internal The common name of a certificate that is still to be issued, and is taken on trust. "" matches any. */
+    /** The common name of a certificate that is still to be issued, and is taken on trust. "" matches any. */
     readonly plannedName?: string;
-    /** @internal The `id` of that certificate's authority. Default: any. An authority whose `id` is "" matches too. */
+    /** The `id` of that certificate's authority. Default: any. An authority whose `id` is "" matches too. */
     readonly plannedIssuer?: string | undefined;
 }
 

@@ -198,7 +198,7 @@ function assumeRenewals(
     savedOutputs: SavedOutputs | undefined,
 ): CheckedPlan {
     if (savedOutputs === undefined || !hints.isMade || planned.rules === UNKNOWN) return planned;
-    // The hints list the rules in the same order. Each is an object, even if its fields are unknown, so the casts are safe.
+    // The hints list the rules in the same order. The casts are safe: a rule with unknown fields is still an object.
     const rules = asArray(planned.rules).map((rule, index) => {
         const authority = hints.rules[index]?.authority;
         if (authority === undefined || !hasUnknown((rule as Rule).authorityPems)) return rule;

@@ -52,10 +52,8 @@ export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanSt
         return Promise.resolve();
     },
     diff(state, inputs, now) {
-        // Only an update replaces the outputs, in which an older release left secret values in plain text.
-        // It also stored rows in `opens`, which are no reason for one.
-        const secretSummary = state.secretSummary && { ...state.secretSummary, opens: [] };
-        const secretChanges = findChangedProperties({ ...state, secretSummary }, inputs, ["secretSummary"]);
+        // Only an update replaces the outputs, which must not keep a value that has become secret.
+        const secretChanges = findChangedProperties(state, inputs, ["secretSummary"]);
         return {
             changed: [
                 ...apiAccessPlan.diff(state, inputs, now).changed,

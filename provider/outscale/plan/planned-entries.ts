@@ -127,7 +127,7 @@ function toDefaultEntry(who: string): Entry {
     return { who, how: BY_KEY_ALONE, conditions: { address: { within: ANY_IPV4 }, caller: { equals: who } } };
 }
 
-/** Reads the rows that a plan has stored. If they are incomplete, the planned entries that agree with them fill the gap. */
+/** Reads a plan's stored rows. If they are incomplete, the planned entries that agree with them fill the gap. */
 export function readStoredAccess(stored: StoredPlan, authorities: Authorities, planned: Access): Access {
     const findKey = (id: string, name: string): string =>
         (authorities.get(id) ?? [...authorities.values()].find((each) => each.name === name))?.key ?? id;

@@ -4,8 +4,8 @@ import type { ProfileValue } from "../../shared/files/drift";
 import { normalizeEndpoint } from "../settings/endpoint";
 
 /**
- * `sdk` covers octl, osc-sdk-python, the Go SDK, the Terraform provider and this package. `osc-cli` is OUTSCALE's former
- * command-line tool. Its format is never written: a stored or imported profile has it until it is updated or removed.
+ * `sdk` covers octl, osc-sdk-python, the Go SDK, the Terraform provider and this package. `osc-cli` is OUTSCALE's
+ * former tool. No program may ask for its format: a stored or imported profile has it until its update or removal.
  */
 type Client = "osc-cli" | "sdk";
 

@@ -6,7 +6,8 @@ import type { ValidClientCertificate } from "../../../../../sdk";
 import { revealSecrets } from "../../../../../sdk/testing/values";
 import { EC } from "../../../../support/outscale/account-program";
 import { AccountStack, mfa } from "../../../../unit/provider/outscale/account-stack";
-import { deployAccount, readSerial, type Account, type Change } from "../certificates/account";
+import { NO_CREDENTIALS } from "../../../../unit/provider/outscale/provider-process";
+import { deployAccount, flatten, readSerial, type Account, type Change } from "../certificates/account";
 
 const DEFAULT = { onlyClients: undefined };
 const LOSS = /- anyone with a certificate of "[^"]+", from anywhere/;
@@ -79,6 +80,15 @@ describe.each(Object.entries(OMITTED))("rules without common names, stored by %s
         await account.deploy({ ...DEFAULT, inUse: [serial] });
         expect([account.admits(account.take("ci")), account.admits(first)]).toEqual([true, false]);
     });
+});
+
+it("a preview without credentials shows the narrowing from the final proof's state", async () => {
+    const stack = new AccountStack();
+    await stack.up(mfa({ onlyClients: false }));
+    stack.omitProperties(...OMITTED["0.2.0"]);
+    const { printed } = await stack.preview(mfa(), NO_CREDENTIALS);
+    expect(flatten(printed)).toMatch(LOSS);
+    expect(printed).not.toContain("gain");
 });
 
 describe("the operator", () => {
