@@ -166,9 +166,9 @@ function explainCallError(call: string, error: unknown): PortcullisError {
     const answer = answeredSchema.safeParse(error).data;
     if (explanation === undefined && answer !== undefined) {
         const status = answer.$metadata.httpStatusCode;
-        if (status < 300) return foreignAnswerError(call);
-        const code = answer.$fault === undefined ? `HTTP ${status}` : (answer.Code ?? answer.name);
-        return new AwsRefusal(call, code, status);
+        if (answer.$fault !== undefined) return new AwsRefusal(call, answer.Code ?? answer.name, status);
+        if (status >= 500) return new AwsRefusal(call, `HTTP ${status}`, status);
+        return foreignAnswerError(status === 200 ? call : `${call} (HTTP ${status})`);
     }
     const { why, remedy } = explanation ?? {
         why: describeAwsError(error),

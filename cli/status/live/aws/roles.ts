@@ -1,5 +1,6 @@
 /** Compares an IAM role and its policies with the stack's state, and names the policies that the stack lacks. */
 import { z } from "zod";
+import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { parseAll, parseOutputs } from "../deployed";
 import type { Part } from "../probe";
@@ -96,6 +97,7 @@ async function listPolicies(
     const action = kind === "managed" ? "ListAttachedRolePolicies" : "ListRolePolicies";
     const page = await aws.call("iam", action, { RoleName, Marker });
     if (page === undefined) return undefined;
+    if (page.IsTruncated === true && page.Marker === Marker) throw foreignAnswerError(`iam:${action}`);
     const found =
         "PolicyNames" in page
             ? page.PolicyNames

@@ -1,5 +1,6 @@
 /** Compares the security group rules of VaultCluster and HsmCluster with those in EC2. */
 import { z } from "zod";
+import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
@@ -94,6 +95,7 @@ async function readLiveRules(aws: AwsApi, groupId: string, NextToken?: string): 
     const Filters = [{ Name: "group-id", Values: [groupId] }];
     const page = await aws.call("ec2", "DescribeSecurityGroupRules", { Filters, NextToken });
     if (page === undefined) return undefined;
+    if (NextToken && page.NextToken === NextToken) throw foreignAnswerError("ec2:DescribeSecurityGroupRules");
     const rules = (page.SecurityGroupRules ?? []).map((rule): Rule => ({
         isEgress: rule.IsEgress === true,
         protocol: rule.IpProtocol ?? "",

@@ -186,6 +186,11 @@ describe("a role of FederatedCredentials", () => {
         },
     );
 
+    test("is unknown if a list never reaches its next page", async () => {
+        const finding = await checkRole({ ListRolePolicies: "<IsTruncated>true</IsTruncated>" });
+        expect(finding).toMatchObject({ state: "unknown", text: expect.stringContaining("is not AWS's") });
+    });
+
     test("is unknown with a secret policy, which hides no other finding", async () => {
         const secret = { policy: { policy: ENCRYPTED_VALUE } };
         expect(await checkRole(BY_HAND, secret)).toMatchObject({
@@ -326,6 +331,7 @@ test.each<[string, string, string | AwsReply]>([
         },
     ],
     ["unknown", "is not AWS's", PROXY_PAGE],
+    ["unknown", "is not AWS's", "<nextToken>1</nextToken>"],
 ])("a security group is %s after the second page of its rules: %s", async (state, phrase, page) => {
     const outputs = {
         securityGroupId: "sg-1",
