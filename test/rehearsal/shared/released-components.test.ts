@@ -1,6 +1,6 @@
 /** One of every component, deployed by each release's own code on the simulated engine, and previewed by today's. */
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,6 +19,15 @@ function loadProgram(folder: string): () => void {
         .declareAll;
 }
 
+/** The programs have followed the upgrade steps, but 0.1.0 only knows the names that one of those replaces. */
+function readOwnProgram(release: string, folder: string): string {
+    const text = readFileSync(join(folder, "components.ts"), "utf8");
+    if (release !== "0.1.0") return text;
+    return text
+        .replace("{ address, path:", "{ server: address, path:")
+        .replace('image: "docker', 'server: "docker');
+}
+
 describe("the components of a release", function () {
     this.timeout(OPENING);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-released-components-"));
@@ -29,7 +38,8 @@ describe("the components of a release", function () {
     for (const { name, folder } of releasesWith("components.ts")) {
         it(`preview no replacement and no deletion: ${name}`, async function () {
             const { workDir } = foundOrSkip(this, await installRelease(name, join(directory, name)));
-            for (const file of ["components.ts", "root.pem"]) cpSync(join(folder, file), join(workDir, file));
+            cpSync(join(folder, "root.pem"), join(workDir, "root.pem"));
+            writeFileSync(join(workDir, "components.ts"), readOwnProgram(name, folder));
             const { certificate, privateKey, authorities } = await tlsFiles();
             const [root, server] = [authorities, certificate].map((pem) => `${pem.trim()}\n`);
             const certificates = { root, intermediate: root, server };
