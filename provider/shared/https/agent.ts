@@ -4,9 +4,9 @@ import { Agent as HttpsAgent } from "node:https";
 import { connect, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { defaultPort, normalizeHost } from "./no-proxy";
-import { findProxy } from "./proxy";
+import { findProxy, formatAuthority } from "./proxy";
 import { createTlsContext, type TlsSettings } from "./trust";
-import { formatAuthority, TunnelAgent } from "./tunnel";
+import type * as Tunnel from "./tunnel";
 
 /** Declares a method of Node's agents that its types omit. */
 declare module "node:http" {
@@ -29,7 +29,7 @@ export function createAgent(address: URL, { caPem }: NetworkOptions = {}): HttpA
 /** The agent for https://. Behind a proxy, TLS runs inside a tunnel, so the server sees the client certificate. */
 export class SecureAgent extends HttpsAgent {
     readonly #caPem: string | undefined;
-    #tunnels: TunnelAgent | undefined;
+    #tunnels: Tunnel.TunnelAgent | undefined;
 
     /** @throws OpenSSL's error if the client certificate or its key is unusable */
     constructor(tls: TlsSettings & { readonly serverName?: string | undefined }, pool: PoolOptions = {}) {
@@ -45,8 +45,13 @@ export class SecureAgent extends HttpsAgent {
 
     public override addRequest(request: ClientRequest, options: ClientRequestArgs): void {
         const proxy = findProxy(new URL(`https://${formatAuthority(options)}`));
-        if (proxy === undefined) super.addRequest(request, options);
-        else (this.#tunnels ??= new TunnelAgent(proxy, this.#caPem, this)).addRequest(request, options);
+        if (proxy === undefined) {
+            super.addRequest(request, options);
+            return;
+        }
+        // oxlint-disable-next-line typescript/no-require-imports -- only a machine with a proxy loads the library
+        const { TunnelAgent } = require("./tunnel") as typeof Tunnel;
+        (this.#tunnels ??= new TunnelAgent(proxy, this.#caPem, this)).addRequest(request, options);
     }
 
     public override destroy(): void {

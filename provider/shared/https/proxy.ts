@@ -1,4 +1,6 @@
 /** Finds the proxy for an address in the environment, as curl and the AWS CLI do. */
+import type { ClientRequestArgs } from "node:http";
+import { isIPv6 } from "node:net";
 import { PortcullisError } from "../errors";
 import { bypassesProxy } from "./no-proxy";
 
@@ -28,6 +30,12 @@ export function findProxy(address: URL, environment: Environment = process.env):
     if (setting === undefined) return undefined;
     if (bypassesProxy(address, readVariable(environment, "no_proxy")?.value ?? "")) return undefined;
     return parseProxy(setting, address, noProxyVariable(environment));
+}
+
+/** Returns `host:port`. Node fills in both before it calls an agent. */
+export function formatAuthority({ host, port }: Pick<ClientRequestArgs, "host" | "port">): string {
+    const hostname = String(host);
+    return `${isIPv6(hostname) ? `[${hostname}]` : hostname}:${String(port)}`;
 }
 
 /** Returns the spelling of NO_PROXY that is in effect: `no_proxy` overrides `NO_PROXY`. */

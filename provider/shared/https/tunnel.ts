@@ -1,11 +1,11 @@
 /** Adapts `https-proxy-agent`, which opens tunnels with CONNECT, to this package's errors and deadlines. */
-import type { ClientRequest, ClientRequestArgs } from "node:http";
+import type { ClientRequest } from "node:http";
 import type { Agent } from "node:https";
-import { isIPv6, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { getSystemCode } from "../error-code";
 import { TransportFailure } from "./failure";
-import type { Proxy } from "./proxy";
+import { formatAuthority, type Proxy } from "./proxy";
 import { createTlsContext } from "./trust";
 import { USER_AGENT } from "./user-agent";
 
@@ -82,12 +82,6 @@ export class TunnelAgent extends HttpsProxyAgent<string> {
     public override destroy(): void {
         for (const attempt of this.#attempts) attempt.abort();
     }
-}
-
-/** Returns `host:port`. Node fills in both before it calls an agent. */
-export function formatAuthority({ host, port }: Pick<ClientRequestArgs, "host" | "port">): string {
-    const hostname = String(host);
-    return `${isIPv6(hostname) ? `[${hostname}]` : hostname}:${String(port)}`;
 }
 
 function systemError(code: string): Error {
