@@ -128,7 +128,7 @@ export class Browser {
                     ...(cookie !== "" && { Cookie: cookie }),
                 },
             });
-            throwIfOutage(response.status, address);
+            throwIfOutage(response, address);
             for (const setCookie of response.cookies) {
                 await this.#cookies.setCookie(setCookie, address.href, { ignoreError: true });
             }

@@ -1,6 +1,7 @@
 /** Turns network failures during an AWS sign-in into errors with a remedy. */
 import { explainFailure, type Explanation, type ClientReason } from "../../../provider/shared/https/explain";
 import type { TransportFailure } from "../../../provider/shared/https/failure";
+import type { HttpResponse } from "../../../provider/shared/https/send-request";
 import { SignInFailed } from "./failure";
 
 const RETRY_REMEDY = "Check the address and this machine's network, and run again.";
@@ -16,8 +17,13 @@ export function unreachableError(failure: TransportFailure, { host }: URL): Sign
 /** The statuses that a load balancer or proxy returns for a service that is down. */
 const OUTAGE_STATUSES = [502, 503, 504];
 
-/** @throws SignInFailed if the HTTP status indicates an outage */
-export function throwIfOutage(status: number, { host }: URL): void {
+/** @throws SignInFailed if the HTTP status indicates an outage or throttling */
+export function throwIfOutage({ status, body }: Pick<HttpResponse, "status" | "body">, { host }: URL): void {
+    // Some providers send the device flow's `slow_down` with this status. The flow then waits longer, and goes on.
+    if (status === 429 && !body.includes('"slow_down"')) {
+        const problem = `${host} is refusing requests because it has received too many.`;
+        throw new SignInFailed("unreachable", problem, "Run again in a minute.");
+    }
     if (!OUTAGE_STATUSES.includes(status)) return;
     throw new SignInFailed("unreachable", `${host} is down (status ${status}).`, "Run again in a minute.");
 }

@@ -55,7 +55,7 @@ function createFetch(network: NetworkOptions, signal: AbortSignal): library.Cust
         }).catch((error: unknown) => {
             throw error instanceof TransportFailure ? unreachableError(error, address) : error;
         });
-        throwIfOutage(response.status, address);
+        throwIfOutage(response, address);
         const contentType = response.headers["content-type"];
         const { status } = response;
         const text =

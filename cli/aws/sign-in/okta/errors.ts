@@ -21,12 +21,6 @@ export function oktaApiError(
             );
         case "E0000068":
             return wrongCodeError(host, device);
-        case "E0000047":
-            return new SignInFailed(
-                "unreachable",
-                `${host} is refusing requests because it has received too many.`,
-                "Run again in a minute.",
-            );
         default:
             return new SignInFailed(
                 "answer",

@@ -73,6 +73,7 @@ test.each([
     [answer("InternalFailure", "", 500), true],
     [answer("Throttling", "Rate exceeded"), true],
     [answer("IDPCommunicationError", ""), true],
+    [{ status: 429, body: "" }, true],
     [answer("AccessDenied", "", 403), false],
     [{ status: 200, body: "<AssumeRoleWithSAMLResponse/>" }, false],
 ])("%j may pass: %s", (refusal, passes) => {
