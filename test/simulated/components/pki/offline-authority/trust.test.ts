@@ -126,6 +126,17 @@ describe("revocation lists", () => {
         expect(listObjects()).toEqual(objects);
     });
 
+    test("may be large, and still lose no revocation", async () => {
+        const { tiers, lists, update, refuse } = await deployPki();
+        const serialNumbers = Array.from({ length: 25_000 }, (_, index) => 2n ** 126n + BigInt(index));
+        const root = await signList(tiers.root, serialNumbers, lists.root);
+        await update({ lists: { root } });
+        await refuse(
+            { lists: { root: await signList(tiers.root, [], await signList(tiers.root, [], lists.root)) } },
+            /revo/,
+        );
+    });
+
     test("mean the same in any order", async () => {
         const {
             lists: { root, intermediate },

@@ -3,11 +3,19 @@ import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { chooseRole, parseRolePairs } from "../../../../../cli/aws/session/roles";
 import { SignInFailed } from "../../../../../cli/aws/sign-in/failure";
+import { parseAssertion } from "../../../../../cli/aws/session/assertion";
 
 const ROLE = "arn:aws:iam::123456789012:role/Deploy";
 const IDP = "arn:aws:iam::123456789012:saml-provider/Staff";
 
 describe("reading", () => {
+    test("a thousand roles, but not tags that would block the parser", () => {
+        const values = `<AttributeValue>${ROLE},${IDP}</AttributeValue>`.repeat(1_000);
+        const xml = `<Attribute Name="https://aws.amazon.com/SAML/Attributes/Role">${values}</Attribute>`;
+        expect(parseAssertion(btoa(xml)).roles).toHaveLength(1_000);
+        expect(() => parseAssertion(btoa("<a>".repeat(10_001)))).toThrow("more than 10000 tags");
+    });
+
     test.each([
         ["role first", `${ROLE},${IDP}`],
         ["provider first", `${IDP},${ROLE}`],

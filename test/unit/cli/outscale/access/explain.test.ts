@@ -80,6 +80,12 @@ it("warns about another account's state that has no account id", async () => {
     expect([error, err]).toEqual([undefined, expect.stringContaining("may be another account")]);
 });
 
+it("takes no account id from another package's resource", async () => {
+    const other = { ...rule, type: "cloudflare:index/zone:Zone" };
+    const state = writeJson({ version: 3, deployment: { resources: [{ ...rule, outputs }, other] } });
+    expect((await explain({ state, recentCalls: true })).error).toBeUndefined();
+});
+
 it.each([
     [[], expect.stringContaining("No identities to check")],
     [["name=ada,ip=192.0.2.2"], expect.stringContaining('"ada" (refused)')],

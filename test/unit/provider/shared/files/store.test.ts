@@ -153,6 +153,14 @@ describe("the lock", () => {
         expect(all()).toEqual([".osc", LOCK]);
     });
 
+    test("is taken over if a crash has left zeros in it", async () => {
+        put(LOCK, "\0\0\0");
+        const then = new Date(Date.now() - 11 * 60_000);
+        utimesSync(join(home, LOCK), then, then);
+        await create();
+        expect(all()).toEqual([".osc", CONFIG]);
+    });
+
     test("is had by one at a time, and released to the next", async () => {
         put(CONFIG, "{}");
         const lock = await acquireLock(join(home, CONFIG), context);
