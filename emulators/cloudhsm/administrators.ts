@@ -6,7 +6,7 @@ import { z } from "zod";
 import { readFileText } from "../../provider/shared/input/file-text";
 import { closeSession, type Client } from "./commands";
 import { runCommand } from "./run";
-import { tryParseJson } from "../../provider/shared/json";
+import { parseJson } from "../../provider/shared/input/json";
 
 export interface KeyPair {
     readonly publicKey: KeyObject;
@@ -82,7 +82,7 @@ function registerQuorumKey(
     const run = (command: string, ...flags: string[]) =>
         runCommandsAs(folder, password, username, [...command.split(" "), ...flags]);
     run("quorum token-sign generate", "--service", "registration", "--token", tokenFile);
-    const registration = registrationSchema.parse(tryParseJson(readFileText(tokenFile)));
+    const registration = registrationSchema.parse(parseJson(readFileText(tokenFile), "The token file"));
     const [token] = registration.tokens;
     const signed = sign("sha256", Buffer.from(token.approval_data, "base64"), privateKey).toString("base64");
     writeFileSync(tokenFile, JSON.stringify({ ...registration, tokens: [{ ...token, signed }] }));

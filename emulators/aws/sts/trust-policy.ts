@@ -1,6 +1,6 @@
 /** Evaluates an IAM role's trust policy for a federated caller. Unsupported conditions fail closed. */
 import { z } from "zod";
-import { tryParseJson } from "../../../provider/shared/json";
+import { parseJson } from "../../../provider/shared/input/json";
 
 const stringsSchema = z.union([z.string(), z.array(z.string()).min(1)]).transform((value) => [value].flat());
 
@@ -41,7 +41,9 @@ export interface Verdict {
 
 /** Parses a trust policy from an object or a JSON string. Throws if the policy is malformed. */
 export function parseTrustPolicy(policy: unknown): TrustPolicy {
-    const parsed = policySchema.safeParse(typeof policy === "string" ? tryParseJson(policy) : policy);
+    const parsed = policySchema.safeParse(
+        typeof policy === "string" ? parseJson(policy, "The trust policy") : policy,
+    );
     if (parsed.success) return parsed.data;
     throw new Error(`The trust policy is malformed: ${z.prettifyError(parsed.error)}`);
 }
