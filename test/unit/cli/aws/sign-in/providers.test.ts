@@ -86,7 +86,7 @@ test.each<[string, (method: string) => Reply, FailureReason, string]>([
     ],
     ["a redirect loop", () => ({ status: 302, location: "/again" }), "answer", "redirects too often"],
     ["an outage", () => ({ status: 503 }), "unreachable", "is down"],
-    ["an oversized page", () => ({ body: "<br>".repeat(5_001) }), "answer", "too large"],
+    ["an oversized page", () => ({ body: "<br>".repeat(10_001) }), "answer", "too large"],
     [
         "a password that the page repeats",
         () => showForm("/login", '<p id="input-error">Not correct horse</p>'),
