@@ -186,7 +186,7 @@ export function changesIdentityProvider(deployed: readonly Gate[], planned: read
     return before !== "" && before !== listAccepted(planned);
 }
 
-/** The command does not send its own name by itself, and a preview cannot see the profiles that people sign in with. */
+/** Warns of roles that require the session name "portcullis". A preview cannot see whether people's profiles set it. */
 export function findSharedSessionName({ entries }: Gate): string | undefined {
     const roles = entries
         .filter(
