@@ -11,7 +11,7 @@ const keySchema = z
 export const sdkProfileSchema = z.object({
     client: z
         .enum(["sdk"], {
-            error: 'The only format is "sdk", for octl and the SDKs. Leave out `client`: the update converts a profile for osc-cli.',
+            error: 'The only format is "sdk", for octl and the SDKs. Remove it: the update converts a profile for osc-cli.',
         })
         .default("sdk"),
     profile: z

@@ -8,6 +8,7 @@ import {
     assertProviderCanChange,
     prepareDeletion,
 } from "../../../../provider/outscale/binding/provider-change";
+import { readStack } from "../../../../provider/outscale/binding/stack-records";
 import { initComponentRun } from "../../../../provider/outscale/mfa/component-run";
 import { trustRecord } from "../../../../provider/pki/trust-record";
 import { PortcullisError } from "../../../../provider/shared/errors";
@@ -113,7 +114,8 @@ test.each<[string, string | undefined, Mishap, string]>([
     const { context, changes } = startProcess(account, { mishap: () => mishap });
     const { declared } = runWith({ resources: [plan] }, { isDeployment: true });
     const newcomer = { urns: [toUrn(component, "new")], otherNames: [], isProtected: false };
-    const outcome = await initComponentRun({ component: "new", newcomer }, { ...context, declared }).then(
+    const hints = { component: "new", newcomer, deployed: await readStack({ declared }) };
+    const outcome = await initComponentRun(hints, { ...context, declared }).then(
         ([failure]) => failure?.reason ?? "passed",
         (error: unknown) => (error instanceof PortcullisError ? error.code : error),
     );

@@ -73,7 +73,7 @@ describe("a stored profile for osc-cli", () => {
     test("is refused while the program has `client`, and is an update without it", () => {
         const check = (client?: string) => sdkProfile.check({ ...inputsOf(), client }, new Date(), {});
         expect(check("osc-cli").failures).toEqual([
-            { property: "client", reason: expect.stringContaining("Leave out `client`") },
+            { property: "client", reason: expect.stringContaining("Remove it") },
         ]);
         expect(check().failures).toEqual([]);
         const stored = { ...inputsOf({ client: "osc-cli" }), digest: "", driftedKeys: [] };
