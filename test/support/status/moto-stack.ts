@@ -162,7 +162,7 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
 
 /** Puts an archive of one byte and its manifest into a bucket's folder. */
 export async function putSnapshot(call: CallAws, Bucket: string, folder: string, savedAt: Date) {
-    const manifest = buildManifest(folder, savedAt, 7);
+    const manifest = { ...buildManifest(folder, savedAt, 7), nodes: ["1@vault"] };
     const Key = `${folder}/${manifest.id}.snap`;
     await call("s3", "put_object", { Bucket, Key, Body: "x" });
     await call("s3", "put_object", { Bucket, Key: `${Key}.json`, Body: JSON.stringify(manifest) });
