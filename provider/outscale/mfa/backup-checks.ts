@@ -49,7 +49,8 @@ export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
         .map(parseRange)
         .filter((range) => getPrefixLength(range) < WIDEST_PREFIX[range.family] && !coversRange(known, range))
         .map((range) => `/${getPrefixLength(range)}`);
-    if (prefixes.length === 0) return texts.flatMap(findHostBits);
+    const misspelt = texts.flatMap(findHostBits);
+    if (prefixes.length === 0 || misspelt.length > 0) return misspelt;
     return refuse(
         `This change would let an access key alone in from other people's addresses: \`backupIpRanges\` has a ${prefixes.join(" and a ")}.`,
         prefixes,

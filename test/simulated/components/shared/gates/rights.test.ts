@@ -3,10 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect, test } from "@jest/globals";
 import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
-import {
-    addDeployedRights,
-    describeRights,
-} from "../../../../../components/aws/federated-credentials/rights";
+import { describeRights } from "../../../../../components/aws/federated-credentials/rights";
 import { FederatedCredentials } from "../../../../../sdk/aws";
 import { deploy } from "../../../../../sdk/testing";
 import {
@@ -20,6 +17,7 @@ import {
     useGates,
     withDeployRole,
 } from "../../../../unit/components/shared/gates/programs";
+import { readRecordedAccess } from "../../../../../provider/stored-record";
 
 useGates();
 
@@ -101,7 +99,8 @@ test("a record of 0.4.0 with the rights of a role that is denied everything comp
         limits: [DENY_ALL],
         hasAllRights: true,
     };
-    const [gate] = addDeployedRights([{ id: "", title: "", fix: "", recovery: "", entries: [entry] }], []);
+    const access = { gates: [{ id: "", title: "", fix: "", recovery: "", entries: [entry] }], expiries: [] };
+    const [gate] = readRecordedAccess({ access })?.gates ?? [];
     expect(gate?.entries).toEqual([{ ...entry, ...describeRights(denied), rights: [], hasAllRights: false }]);
 });
 

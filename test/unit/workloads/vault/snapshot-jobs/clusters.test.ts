@@ -1,5 +1,8 @@
 /** Tests that nothing done for one cluster prunes, hides or stands in for another's snapshots in the same folder. */
 import { describe, expect, test } from "@jest/globals";
+import fc from "fast-check";
+import { listSnapshots } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
+import { groupByCluster } from "../../../../../workloads/vault/snapshot-jobs/clusters";
 import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
 import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vault/snapshot-jobs/verify";
@@ -19,7 +22,9 @@ const ORIGINS = {
     // Staging, restored from production's snapshot.
     c: CLONE,
     R: { ...CLONE, savedBy: "staging" },
-    // The same in another Kubernetes cluster: with production's address, and then with its nodes' names too.
+    // Restored from a snapshot that was taken by hand after production's of the second day.
+    h: { ...CLONE, previous: "2026-01-02T00:00:00.000Z" },
+    // Staging in another Kubernetes cluster: with production's address, and then with its nodes' names too.
     a: { ...CLONE, address: PROD.address },
     w: { ...CLONE, address: PROD.address, nodes: PROD.nodes },
     C: { ...CLONE, address: PROD.address, nodes: PROD.nodes, savedBy: "staging" },
@@ -62,6 +67,12 @@ describe("prune", () => {
         ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 3, 5]],
         ["none of its old manifests, after the upgrade has replaced every node", "ooUU", "prod", [4]],
         ["the original's, beside a restored server at the same address", "ppaa", undefined, [1, 2, 4]],
+        [
+            "the original's, beside one that names its last snapshot, but has another address",
+            "pphc",
+            undefined,
+            [1, 2, 3, 4],
+        ],
         ["the original's, beside one that has no canary either", "ppbb", undefined, [1, 2, 4]],
         ["the original's, beside one that has its nodes' names too", "ppwww", undefined, [1, 2, 3, 5]],
         ["the original's, beside one that only its Raft term gives away", "ppee", undefined, [1, 2, 4]],
@@ -99,6 +110,28 @@ describe("prune", () => {
         await recordDrill(store, 7, "passed");
         await pruneSnapshots(store, LOCATION, 1);
         expect(await listDays(store)).toEqual([7]);
+    });
+
+    test("leaves every snapshot in its cluster, whatever the history", async () => {
+        const listClusters = async (store: MemoryStore, days?: readonly number[]) =>
+            groupByCluster((await listSnapshots(store, LOCATION)).good).map(({ snapshots }) =>
+                snapshots
+                    .map(({ savedAt }) => savedAt.getUTCDate())
+                    .filter((day) => days?.includes(day) ?? true),
+            );
+        const histories = fc.array(fc.constantFrom("p", "u", "w", "t"), { minLength: 5, maxLength: 9 });
+        await fc.assert(
+            fc.asyncProperty(histories, async (letters) => {
+                const [whole, store] = [
+                    await fill(`pp${letters.join("")}`),
+                    await fill(`pp${letters.join("")}`),
+                ];
+                await recordDrill(store, 1 + (letters.length % 4), "passed");
+                await pruneSnapshots(store, LOCATION, 1);
+                expect(await listClusters(store)).toEqual(await listClusters(whole, await listDays(store)));
+            }),
+            { numRuns: 150 },
+        );
     });
 
     test("keeps old manifests whose archives it cannot read, says how to delete them, and still restores", async () => {
