@@ -30,7 +30,7 @@ export const keyBitsRule = rule((limits: Pick<IssuerLimits, "keyType" | "keyBits
 });
 
 /** Returns the smallest key with at least this many bits that cert-manager generates. */
-export function getSmallestKey(algorithm: string, bits = 0): KeySpec {
+function getSmallestKey(algorithm: string, bits = 0): KeySpec {
     if (algorithm === "Ed25519") return { algorithm };
     return { algorithm, size: Math.max(bits, algorithm === "ECDSA" ? 256 : 2048) };
 }

@@ -25,8 +25,9 @@ import {
 } from "../../support/kubernetes/gateway-cluster";
 import { useKubectl } from "../../support/kubernetes/kubectl";
 import { BUILDING } from "../../support/kubernetes/kubernetes";
-import { changesOf, OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { OPENING, skipWherePlain } from "../../support/shared/deployment";
 import { installRelease } from "../../support/shared/releases/released-package";
+import { listChanges } from "../../support/shared/releases/upgrade";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -154,8 +155,9 @@ describe("Gateways of 0.6.0 with certificates from annotations", function () {
             } finally {
                 for (const name of Object.keys(UPSERT)) Reflect.deleteProperty(process.env, name);
             }
-            const next = await stack.preview({ refresh: true, diff: true });
-            assert.deepEqual(changesOf(next), {}, next.stdout);
+            const changed = listChanges(await stack.preview({ refresh: true })).map(({ type }) => type);
+            // Only the provider changes, which has stored the variables.
+            assert.deepEqual(changed, ["pulumi:providers:kubernetes"]);
         }));
 
     it("have the declared certificates, which cert-manager renews", () =>

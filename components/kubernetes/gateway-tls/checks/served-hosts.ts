@@ -122,8 +122,8 @@ export function reviewAnnotatedSecrets(
         `certificate ${[...new Set(names)].join(" ")} -n ${metadata.namespace}`;
     const taken = secrets.filter((secret) => !overwrites && Object.hasOwn(certificates, secret));
     const left = secrets.filter((secret) => !Object.hasOwn(certificates, secret));
-    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`${formatDisownCommand(target(taken))}\`, and then one update with ${UPSERT}, which changes nothing else. See ${TAKEOVER_PAGE}.`;
-    const warning = `cert-manager goes on renewing the certificates from the Gateway's annotations, outside this stack. After the update, run \`kubectl delete ${target(left)}\`, unless something still needs them.`;
+    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`${formatDisownCommand(target(taken))}\`, and then one update with ${UPSERT}. Change nothing else in that update. See ${TAKEOVER_PAGE}.`;
+    const warning = `cert-manager goes on renewing the certificates from the Gateway's annotations, outside this component. After the update, run \`kubectl delete ${target(left)}\` once no Gateway or pod needs those renewals, and before you put your own certificate into such a secret.`;
     return {
         failures: taken.length > 0 ? [{ property: "listeners", reason }] : [],
         warnings: left.length > 0 ? [warning] : [],
