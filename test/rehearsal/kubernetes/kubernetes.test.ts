@@ -258,6 +258,8 @@ describe("certificates at a Gateway", function () {
     });
 
     it("has one for each on a new Gateway", async () => {
+        const unprotected = { certificates: undefined, listeners, routes: {}, deletionProtection: false };
+        await stack.up({ program: program(unprotected, ["edge"]) });
         await stack.up({ program: program({}, []) });
         const preview = await stack.preview(silent);
         assert.deepEqual(changesOf(await stack.up(silent)), changesOf(preview));
