@@ -8,6 +8,8 @@ const historySchema = z.object({
     /** The items of `protect` that are not secret. */
     protect: z.array(z.string()),
     settings: z.record(z.string(), settingSchema),
+    /** Only releases up to 0.6.0 stored this. */
+    previous: z.unknown().optional(),
 });
 export type History = z.output<typeof historySchema>;
 

@@ -186,18 +186,6 @@ export function changesIdentityProvider(deployed: readonly Gate[], planned: read
     return before !== "" && before !== listAccepted(planned);
 }
 
-/** Warns of roles that require the session name "portcullis". A preview cannot see whether people's profiles set it. */
-export function findSharedSessionName({ entries }: Gate): string | undefined {
-    const roles = entries
-        .filter(
-            ({ conditions: { clientId, sessionName } }) =>
-                clientId && readCondition(sessionName) === "portcullis",
-        )
-        .flatMap(({ groups = [] }) => groups);
-    if (roles.length === 0) return undefined;
-    return `Whoever relies on the session name "portcullis" for ${sortDistinct(roles).join(", ")} is refused without \`--session-name portcullis\`: \`portcullis credentials\` names a session after its user. Put the users' names into \`sessionNames\` instead, such as "*@example.org".`;
-}
-
 /** Lists the alternatives for the role's path and for each condition of its trust policy, except the subject. */
 function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly Alternative[])[] {
     const { path = "/", allowSessionTags = false, encryptedAssertions = false, signInRegions } = role;

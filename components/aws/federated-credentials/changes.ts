@@ -3,15 +3,17 @@ import * as pulumi from "@pulumi/pulumi";
 import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subjects";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
-import type { Expiry } from "../../../provider/shared/access/gate";
+import { readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
+import type { AccessChange } from "../../../provider/shared/access/review";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/access/planned-values";
+import { readStoredAccess } from "../../shared/access/stored-access";
 import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, findSharedSessionName, listExpiries, listSamlRoles } from "./access";
+import { FEDERATION_UNCHECKED, listExpiries, listSamlRoles } from "./access";
 import { listRoleAllowances } from "./role";
 import type { Allowance } from "../../shared/access/gains";
 import { readList } from "../../shared/access/unchecked-arguments";
@@ -150,7 +152,11 @@ export function declareSignIn(
         listPeople: listSamlRoles,
         peopleFix:
             "keep the role's old name in `formerNames`, and its old session names or source identities beside the new ones, until people have signed in with those. For another `path`, or a first source identity, add a role with another name",
-        listOpenings: (change, children) => [...listOpenings(change), findLostGuard(args, children)],
+        listOpenings: (change, children) => [
+            ...listOpenings(change),
+            findLostGuard(args, children),
+            findLostSessionName(change, children),
+        ],
         listReliances: ({ settings }) => [
             {
                 argument: "guard.breakGlass",
@@ -184,9 +190,7 @@ export function declareSignIn(
         explain: explainDigests,
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);
-            return (
-                [open?.text, open?.remedy, findSharedSessionName(gate)].filter(Boolean).join(" ") || undefined
-            );
+            return open && `${open.text} ${open.remedy}`;
         },
         checkUnconfirmed: (children) => {
             if (args.deletionProtection !== false)
@@ -224,6 +228,36 @@ function findLostGuard({ guard }: FederationSettings, children: readonly Deploye
         from: "every target of `guard`",
         items,
         fix: "put `guard` back, with its `targets`",
+    };
+}
+
+/** Up to release 0.6.0, `portcullis credentials` also tried this session name, which no trust policy shows. */
+function findLostSessionName(
+    { deployed, planned }: AccessChange,
+    children: readonly DeployedChild[],
+): Removal {
+    const listNames = (gates: readonly Gate[]) =>
+        gates
+            .flatMap(({ entries }) => entries.filter(({ conditions }) => conditions.clientId))
+            .map(({ conditions: { role, sessionName } }) => [
+                readCondition(role),
+                readCondition(sessionName),
+            ]);
+    const before = readStoredAccess(children, undefined).isOutdated ? listNames(deployed) : [];
+    const isNew = (way: unknown): boolean => !before.some((each) => String(each) === String(way));
+    const roles = before
+        .filter(([, name]) => name === "portcullis")
+        .flatMap(([role]) => {
+            const ways = listNames(planned).filter(([other]) => other === role);
+            return ways.length === 0 || ways.some(isNew)
+                ? []
+                : `the session name "portcullis" for the role ${String(role)}`;
+        });
+    return {
+        kind: "swap",
+        from: "`portcullis credentials`, which names a session after its user and tries no other name",
+        items: [...new Set(roles)],
+        fix: "add the users' names to the role's `sessionNames`, such as \"*@example.org\". Or have them pass `--session-name portcullis`, and confirm",
     };
 }
 

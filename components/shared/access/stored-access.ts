@@ -27,6 +27,8 @@ export interface StoredAccess extends Omit<Baseline, "deployed">, History {
     /** Undefined if there is none that could be written again as it is. */
     readonly record: RecordContent | undefined;
     readonly recorded: readonly Gate[] | undefined;
+    /** Whether no deployment has finished since release 0.6.0. */
+    readonly isOutdated: boolean;
     readonly secretRevision: number;
 }
 
@@ -46,6 +48,9 @@ export function readStoredAccess(
     return {
         record: record?.history && { ...record, history: canonicalJson(record.history) },
         recorded,
+        isOutdated: record
+            ? record.history === undefined || record.history.previous !== undefined
+            : attempt === undefined,
         unsettled:
             attempt && attempted === undefined ? findUnsettled(attempt, recordedNumber, childIds) : undefined,
         children,

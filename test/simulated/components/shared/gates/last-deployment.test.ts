@@ -111,17 +111,34 @@ test("an unchanged stack of 0.3.0 prints nothing, and its roles' policies count 
     );
 });
 
-test.each([
-    [["portcullis"], true],
-    [["*@example.org"], false],
-])(
-    "an unchanged role with the session names %j says whether sign-ins need a flag",
-    async (sessionNames, needsFlag) => {
-        const program = sso(withDeployRole({ sessionNames }));
-        const { printed } = await run(await deploy(program), program, { isPreview: true });
-        expect(printed.includes("for deploy is refused without `--session-name portcullis`")).toBe(needsFlag);
-    },
-);
+describe("a role that requires the session name which 0.6.0 tried by itself", () => {
+    const requiring = (sessionNames: string[], more: object = {}) =>
+        sso({ ...withDeployRole({ sessionNames }), ...more });
+    const program = requiring(["portcullis"]);
+    const deployOld = async () => {
+        const text = JSON.stringify([...(await deploy(program)).values()]);
+        return toState(
+            JSON.parse(
+                text.replaceAll(String.raw`{\"protect\":`, String.raw`{\"previous\":{},\"protect\":`),
+            ) as Stored[],
+        );
+    };
+
+    test("is refused at the upgrade, until that is confirmed once", async () => {
+        const old = await deployOld();
+        const { refusal = "" } = await run(old, program, { isPreview: true });
+        expect(refusal).toContain('- the session name "portcullis" for the role deploy');
+        const allowLockout = /from-\w+/.exec(refusal)?.[0];
+        const { state } = await run(old, requiring(["portcullis"], { allowLockout }));
+        expect(await run(state, program)).toMatchObject({ refusal: undefined, printed: "" });
+    });
+
+    test("passes if it gets the users' names", async () => {
+        expect(
+            (await run(await deployOld(), requiring(["portcullis", "*@example.org"]))).refusal,
+        ).toBeUndefined();
+    });
+});
 
 test("a subject that the plugin of 0.3.0 has encrypted is not printed when it goes", async () => {
     const { specialSigKey, specialSecretSig } = pulumi.runtime;
