@@ -9,6 +9,7 @@ import { checkArchive } from "../../../../provider/vault/snapshot/archive/archiv
 import * as current from "../../../../sdk/vault";
 import { startAwsMock } from "../../../../tools/services/aws/mock";
 import { NETWORK } from "../../../../tools/services/aws/mock/network";
+import { createAwsApi } from "../../../../provider/aws/api/calls";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import { REGION } from "../../../../tools/services/aws/moto-calls";
 import { findOpenBao } from "../../../../tools/services/vault/programs";
@@ -21,7 +22,6 @@ import { failureOf, toldBy } from "../../../support/shared/secrets";
 import { foundOrSkip } from "../../../support/shared/skip";
 import { LateNode } from "../../../support/vault/cluster/late-node";
 import { carryOutRefreshes } from "../../../support/vault/cluster/mock-refreshes";
-import { MotoGroup } from "../../../support/vault/cluster/moto-group";
 import {
     createAdministrator,
     HOLDER_FILES,
@@ -57,9 +57,11 @@ describe("a ProductionVault of an earlier release", function () {
             () => node.end(),
         );
         const refreshes = carryOutRefreshes(awsMock);
-        const { query } = new MotoGroup(awsMock.url, REGION);
-        const readLimit = async () =>
-            (await readDeclaredSettings({ query, region: REGION }, "main")).readTimeoutMs;
+        const aws = createAwsApi(REGION, {
+            endpoints: { ec2: awsMock.url, autoscaling: awsMock.url },
+            credentials: { accessKeyId: "test", secretAccessKey: "test" },
+        });
+        const readLimit = async () => (await readDeclaredSettings(aws, "main")).readTimeoutMs;
         const folder = join(directory, "files");
         mkdirSync(folder);
         const [ada, ben] = [await createAdministrator("ada"), await createAdministrator("ben")];
