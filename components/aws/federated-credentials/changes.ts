@@ -4,7 +4,7 @@ import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subje
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
-import type { AccessChange } from "../../../provider/shared/access/review";
+import type { ReviewRequest } from "../../../provider/shared/access/review";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/access/planned-values";
@@ -232,7 +232,7 @@ function findLostGuard({ guard }: FederationSettings, children: readonly Deploye
 
 /** Up to release 0.6.0, `portcullis credentials` also tried this session name, which no trust policy shows. */
 function findLostSessionName(
-    { deployed, planned }: AccessChange,
+    { deployed, planned }: ReviewRequest,
     children: readonly DeployedChild[],
 ): Removal {
     const listNames = (gates: readonly Gate[]) =>
