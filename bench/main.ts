@@ -21,7 +21,7 @@ import { statusGrowth, statusSpeed } from "./status";
 import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
 import { leavingOpenBao, leavingVault } from "./vault/leaving";
-import { federationGrowth, federationPreview } from "./federation";
+import { federationGrowth, federationPolicyEdit, federationPreview, federationState } from "./federation";
 
 const BENCHMARKS: readonly Benchmark[] = [
     providerBytes,
@@ -30,7 +30,9 @@ const BENCHMARKS: readonly Benchmark[] = [
     previewPluginUnchanged,
     previewPlugin,
     federationPreview,
-    federationGrowth,
+    federationState,
+    federationPolicyEdit,
+    ...federationGrowth,
     refreshCalls,
     accountUp,
     accountState,

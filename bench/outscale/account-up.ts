@@ -64,6 +64,6 @@ async function deploy(stack: EngineStack) {
 }
 
 /** Returns the size of the exported state, with secrets encrypted as they are on disk. */
-async function measureStateBytes(stack: EngineStack): Promise<number> {
+export async function measureStateBytes(stack: EngineStack): Promise<number> {
     return Buffer.byteLength(JSON.stringify(await stack.exportState()));
 }
