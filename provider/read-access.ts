@@ -16,6 +16,7 @@ import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
 import { readSignedExpiries } from "./pki/history/expiries";
 import { mapEntries, readCondition, type Access, type Entry, type Expiry } from "./shared/access/gate";
 import { storedRecordSchema, upgradeRecord } from "./shared/access/stored/record";
+import { withNaming } from "./shared/text/naming";
 import { describeInitializationAccess } from "./vault/initialization/access";
 import type { GateKey, TypeToken } from "./catalogue";
 
@@ -57,9 +58,11 @@ export function readAccess(
 function readRecords(resources: readonly StoredResource[]): readonly AccessPart[] {
     const { parsed, unread } = parseResources(resources, "shared:AccessRecord", recordSchema);
     const parts = parsed.map(({ owner, state }) => {
-        const { access, secretAccess: { gates, expiries } = access } = upgradeRecord(state);
+        const { access, secretAccess: { gates, expiries } = access } = withNaming(owner.naming, () =>
+            upgradeRecord(state),
+        );
         return {
-            owner: { id: owner.id, type: state.componentType, name: state.componentName },
+            owner: { ...owner, type: state.componentType, name: state.componentName },
             gates: mapEntries(gates, (entry) => addLateEnd(entry, expiries)),
             expiries,
         };
@@ -84,7 +87,7 @@ function describeEach(
     return filterByToken(resources, token)
         .filter(({ isPendingDelete }) => isPendingDelete !== true)
         .map((resource) => {
-            const access = describe(resource.name, resource.outputs);
+            const access = withNaming(resource.naming, () => describe(resource.name, resource.outputs));
             if (access === undefined) return toUnreadPart(resource, hasEncrypted(resource.outputs));
             return { owner: findOwner(resource), ...access };
         });

@@ -2,7 +2,6 @@
 import type { ComponentAccess } from "../../provider/read-access";
 import type { Expiry } from "../../provider/shared/access/gate";
 import { joinNames } from "../../provider/shared/text/join-names";
-import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { groupBy, sortBy } from "../../provider/shared/group-by";
 import type { ExpiryReport, Period } from "./report";
 
@@ -24,15 +23,7 @@ export function listExpiries(
             const isExpired = time <= period.now.getTime();
             if (Number.isNaN(time) || (isExpired && expiry.kind === "replaced")) return [];
             const renewal = isExpired ? (expiry.afterExpiry ?? expiry.renewal) : expiry.renewal;
-            return [
-                {
-                    ...expiry,
-                    owner,
-                    time,
-                    isExpired,
-                    renewal: rewordForPart(renewal, findProductionPart(owner.id)),
-                },
-            ];
+            return [{ ...expiry, owner, time, isExpired, renewal }];
         }),
     );
     // What one component has replaced, another may still depend on, so only copies of the same kind are merged.
@@ -80,11 +71,7 @@ function mergeCopies(copies: readonly OwnedExpiry[]): readonly OwnedExpiry[] {
 
 /** A ProductionVault passes the files of its authority on to its other parts. */
 function sharesFolder(source: ComponentAccess, other: ComponentAccess): boolean {
-    const vault = other.type === "VaultPki" ? other.name.replace(/-pki$/, "") : other.name;
-    return (
-        source.name === `${vault}-authority` &&
-        [source.id, other.id].every((id) => findProductionPart(id) !== undefined)
-    );
+    return source.naming?.part === "authority" && source.naming.vault === other.naming?.vault;
 }
 
 /** Only the component that made a certificate knows how to renew it. The others are merely given it. */

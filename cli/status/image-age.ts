@@ -1,9 +1,10 @@
 /** Reports the age of each Vault cluster's machine image, because only a new image patches its nodes. */
 import type { StateDetails } from "../../provider/engine/exported-state";
+import { mapNamings } from "../../provider/engine/engine-names";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
-import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { imageAgeSchema, type ImageAge } from "../../provider/vault/nodes/image-age";
 import { locatePage } from "../../provider/shared/manual";
+import { nameArgument, withNaming } from "../../provider/shared/text/naming";
 import type { Finding } from "./report";
 
 export const IMAGE_TOPIC = "image";
@@ -13,35 +14,35 @@ const DAY_MS = 86_400_000;
 const MANUAL = `See "Patches" in ${locatePage("docs/operate/vault.md")}.`;
 const RECORD_STEP = "Run `pulumi up`, which records the image's date.";
 
-const CHOICE_STEPS: Readonly<Record<ImageAge["source"], string>> = {
-    ubuntu: "Set `image` to the newer one that `pulumi preview` names.",
-    search: "Publish a patched image that `image.name` matches.",
-    id: "Set `image.id` to a patched image.",
-};
-const REPLACEMENT_STEPS: Readonly<Record<ImageAge["replacement"], string>> = {
-    rolling: "Run `pulumi up` until all nodes are replaced.",
-    manual: "Remove `upgrades.rolling: false`, and run `pulumi up`.",
-    never: "The only node is never replaced: run `pulumi destroy`, which loses Vault's data, and `pulumi up`.",
-};
+function formatChoiceStep(source: ImageAge["source"]): string {
+    return {
+        ubuntu: `Set ${nameArgument("image")} to the newer one that \`pulumi preview\` names.`,
+        search: `Publish a patched image that ${nameArgument("image.name")} matches.`,
+        id: `Set ${nameArgument("image.id")} to a patched image.`,
+    }[source];
+}
+
+function formatReplacementStep(replacement: ImageAge["replacement"]): string {
+    return {
+        rolling: "Run `pulumi up` until all nodes are replaced.",
+        manual: `Remove ${nameArgument("upgrades.rolling", "false")}, and run \`pulumi up\`.`,
+        never: "The only node is never replaced: run `pulumi destroy`, which loses Vault's data, and `pulumi up`.",
+    }[replacement];
+}
 
 type Assessment = Omit<Finding, "component" | "topic">;
 
 export function checkImageAges({ state, components, outputs }: StateDetails, now: Date): readonly Finding[] {
     const releases = filterByToken(state.resources, "vault:NodeRelease");
+    const namings = mapNamings(components);
     return components.flatMap((urn): Finding[] => {
         const component = parseComponentUrn(urn);
         if (component?.type !== "VaultCluster") return [];
         const age = imageAgeSchema.safeParse(outputs.get(urn)?.imageAge).data;
         const assessment = age
-            ? assessRecord(age, now)
+            ? withNaming(namings.get(urn), () => assessRecord(age, now))
             : assessName(releases.find(({ parent }) => parent === urn)?.outputs.image, now);
-        const finding = { component: component.name, topic: IMAGE_TOPIC, ...assessment };
-        const { remedy } = finding;
-        return [
-            remedy === undefined
-                ? finding
-                : { ...finding, remedy: rewordForPart(remedy, findProductionPart(urn)) },
-        ];
+        return [{ component: component.name, topic: IMAGE_TOPIC, ...assessment }];
     });
 }
 
@@ -50,10 +51,10 @@ function assessRecord({ source, replacement, declared, others }: ImageAge, now: 
     // A date that is well in the future says as little as a missing one.
     const known = times.filter((time) => time < now.getTime() + DAY_MS);
     const oldest = Math.min(...known);
-    const replacementStep = `${REPLACEMENT_STEPS[replacement]} ${MANUAL}`;
+    const replacementStep = `${formatReplacementStep(replacement)} ${MANUAL}`;
     if (isOld(oldest, now)) {
         const choice = isOld(Date.parse(declared), now)
-            ? CHOICE_STEPS[source]
+            ? formatChoiceStep(source)
             : "A newer image is declared, but not all nodes ran it after the last deployment.";
         return describeOld(oldest, now, `${choice} ${replacementStep}`);
     }

@@ -3,14 +3,17 @@ import type { StateDetails } from "../../provider/engine/exported-state";
 import { readAccess, type ComponentAccess } from "../../provider/read-access";
 import type { Access, Entry, Expiry, Gate } from "../../provider/shared/access/gate";
 import { locatePage } from "../../provider/shared/manual";
+import { chooseWording, withNaming } from "../../provider/shared/text/naming";
 
 const SECRET = "[secret]";
-const SECRET_STEPS = {
-    current: "Renew the secret argument that has this date, and run `pulumi up`.",
-    handover:
-        "Give the new credential to its holder. Then add its serial number or id to `inUse`, and run `pulumi up`.",
-    replaced: `To revoke it sooner, follow ${locatePage("docs/emergency/leaked.md")}.`,
-};
+
+function formatSecretStep(kind: Expiry["kind"] | "current" = "current"): string {
+    return {
+        current: "Renew the secret argument that has this date, and run `pulumi up`.",
+        handover: `Give the new credential to its holder. Then add its serial number or id to ${chooseWording("`inUse`", "`authority.inUse`")}, and run \`pulumi up\`.`,
+        replaced: `To revoke it sooner, follow ${locatePage("docs/emergency/leaked.md")}.`,
+    }[kind];
+}
 
 /** If the state has readable secrets, it is read with and without them, and what only the former shows is masked. */
 export function readPrintableAccess(
@@ -22,7 +25,11 @@ export function readPrintableAccess(
     const byId = new Map(components.map((component) => [component.id, component]));
     return readAccess(revealed.resources, now).map((component) => {
         const { name = SECRET, access = { gates: [], expiries: [] } } = byId.get(component.id) ?? {};
-        return { ...component, name, access: maskAccess(component.access, access) };
+        return {
+            ...component,
+            name,
+            access: withNaming(component.naming, () => maskAccess(component.access, access)),
+        };
     });
 }
 
@@ -34,9 +41,7 @@ function maskAccess(complete: Access, nonSecret: Access): Access {
         const count = unmatched.get(at) ?? 0;
         unmatched.set(at, count - 1);
         if (count > 0) return [];
-        return [
-            { what: "a credential in a secret argument", at, kind, renewal: SECRET_STEPS[kind ?? "current"] },
-        ];
+        return [{ what: "a credential in a secret argument", at, kind, renewal: formatSecretStep(kind) }];
     });
     return {
         gates: complete.gates.map((gate) =>

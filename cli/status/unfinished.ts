@@ -3,7 +3,7 @@ import { parseResourceName, type StateDetails } from "../../provider/engine/expo
 import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import { joinNames } from "../../provider/shared/text/join-names";
-import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
+import { nameArgument, withNaming } from "../../provider/shared/text/naming";
 import type { Finding } from "./report";
 import { COMPONENTS, GATE_TYPES } from "../../provider/catalogue";
 
@@ -52,7 +52,7 @@ export function findUnfinishedComponents(
 /** Finds the Vault clusters whose recovery shares are being replaced, or are not the stack's. */
 export function findUnsettledShares({ state }: StateDetails): readonly Finding[] {
     return filterByToken(state.resources, "vault:VaultInitialization").flatMap(
-        ({ name, outputs, parent = "" }): Finding[] => {
+        ({ name, outputs, naming }): Finding[] => {
             const base = { component: name, topic: "deployment", state: "attention" } as const;
             if (outputs.shareStep !== undefined) {
                 const text =
@@ -61,8 +61,12 @@ export function findUnsettledShares({ state }: StateDetails): readonly Finding[]
             }
             if (outputs.liveShares === undefined || outputs.adopt === true) return [];
             const text = "The recovery shares that Vault accepts are not those that the program declares.";
-            const remedy = "List today's holders in `pgpKeys`, raise `shareGeneration`, and run `pulumi up`.";
-            return [{ ...base, text, remedy: rewordForPart(remedy, findProductionPart(parent)) }];
+            const remedy = withNaming(
+                naming,
+                () =>
+                    `List today's holders in ${nameArgument("pgpKeys")}, raise ${nameArgument("shareGeneration")}, and run \`pulumi up\`.`,
+            );
+            return [{ ...base, text, remedy }];
         },
     );
 }

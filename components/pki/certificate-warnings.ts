@@ -6,6 +6,7 @@ import { tryReadBundle, withoutTrustedBlocks } from "../../provider/pki/x509/fil
 import { parseCertificate, type ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
 import { isSameCertificate } from "../../provider/pki/x509/issuance";
 import { listRootWarnings, type CertificateWarning } from "../../provider/pki/chains/trusted-roots";
+import { nameProperty } from "../../provider/shared/text/naming";
 
 /** An OfflineAuthority warns about its roots itself, so the components that use them need not. */
 export function isDeclaredRoot(certificate: ParsedCertificate): boolean {
@@ -20,7 +21,7 @@ export function warnAboutCertificates(
     warnings: readonly CertificateWarning[],
 ): void {
     for (const { certificate, message } of warnings)
-        if (!isDeclaredRoot(certificate)) warn(`${property}: ${message}`, component);
+        if (!isDeclaredRoot(certificate)) warn(`${nameProperty(property)}: ${message}`, component);
 }
 
 /** Warns about the expired and the skipped certificates of a bundle, once it is known. */
@@ -32,7 +33,7 @@ export function warnAboutBundle(
     pulumi.output(bundle).apply((content) => {
         if (typeof content === "string" && withoutTrustedBlocks(content) !== content)
             warn(
-                `${property}: Vault skips a TRUSTED CERTIFICATE. Remove it, or convert it with \`openssl x509\`.`,
+                `${nameProperty(property)}: Vault skips a TRUSTED CERTIFICATE. Remove it, or convert it with \`openssl x509\`.`,
                 component,
             );
         const roots = tryReadBundle(content).map((pem) => parseCertificate(pem));

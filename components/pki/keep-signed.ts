@@ -5,21 +5,12 @@ import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isObject } from "../shared/arguments/type-guards";
 import type { DeployedContext } from "../shared/labels";
 import { locatePage } from "../../provider/shared/manual";
+import { getNaming, nameArgument } from "../../provider/shared/text/naming";
 
 interface SignedArgs {
     readonly keepSigned?: boolean;
     readonly mode?: string;
     readonly signed?: object;
-    readonly files?: SignedFiles;
-}
-
-/** How messages name things if a parent component reads `signed` from files. */
-export interface SignedFiles {
-    readonly byTier: Readonly<Record<string, { readonly path: string }>>;
-    readonly keepArgument: string;
-    readonly requestOutput: string;
-    /** What to do with the certificates once they are signed. */
-    readonly handIn: string;
 }
 
 export const LOST_STATE_HINT = `If the state was lost, follow "Vault's stack" in ${locatePage("docs/emergency/lost.md")} instead.`;
@@ -36,7 +27,7 @@ export function knowsStackKeys(): boolean {
 export function checkStillSigned(
     { kind, name, guard, readChildren }: DeployedContext,
     suffix: string,
-    { keepSigned = true, mode, signed, files }: SignedArgs,
+    { keepSigned = true, mode, signed }: SignedArgs,
 ): Promise<void> {
     return guard(async () => {
         const children = keepSigned ? await readChildren() : [];
@@ -44,13 +35,14 @@ export function checkStillSigned(
         if (mode === "development" && children.some((child) => child.suffix === "root-key")) return;
         const deployed = children.find((child) => child.suffix === suffix)?.outputs.signed;
         const declared = listTiers(signed);
-        const reason = `The certificate is missing, but the last deployment had it. Every resource that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set \`${files?.keepArgument ?? "keepSigned"}: false\` for one deployment.`;
+        const reason = `The certificate is missing, but the last deployment had it. Every resource that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set ${nameArgument("keepSigned", "false")} for one deployment.`;
         const failures = listTiers(deployed)
             .filter((tier) => !declared.includes(tier))
             // An issuer needs no intermediate of its own: the root may have signed it, or its file may have the chain.
             .filter((tier) => tier !== "intermediate" || !declared.includes("issuer"))
-            .filter((tier) => files === undefined || tier in files.byTier)
-            .map((tier) => ({ property: files?.byTier[tier]?.path ?? `signed.${tier}`, reason }));
+            // The authority of a ProductionVault reports the files that its issuer has too.
+            .filter((tier) => getNaming()?.part !== "issuer" || tier === "issuer")
+            .map((tier) => ({ property: `signed.${tier}`, reason }));
         throwIfFailures(kind, name, failures);
     });
 }

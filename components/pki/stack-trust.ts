@@ -2,10 +2,12 @@
 import { oncePerRun } from "../../provider/engine/classes/engine";
 import type { ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
 import type { RevocationList } from "../../provider/pki/x509/revocation-list";
+import type { Naming } from "../../provider/shared/text/naming";
 
 export interface RegisteredTrust {
     /** The component's name. */
     readonly name: string;
+    readonly naming: Naming | undefined;
     readonly roots: readonly ParsedCertificate[];
     readonly lists: readonly RevocationList[];
     readonly allowOutage: readonly string[];

@@ -3,11 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { Refusal } from "../../provider/engine/classes/refusal";
 import { maskError } from "../../provider/shared/text/mask-arguments";
+import { getNaming, withNaming } from "../../provider/shared/text/naming";
 import { isPlain, valueIfKnown } from "./arguments/plain-values";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { foreseenValues } from "./output-dependencies";
 import { resolveUrn } from "./state/read-state";
-import { logError, rewordMessage } from "./warn";
+import { logError } from "./warn";
 
 /** Runs work that other resources wait for, and fails the run if the work throws. */
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;
@@ -20,13 +21,13 @@ const failureReports = new WeakMap<pulumi.Resource, Promise<unknown>>();
  * The values of the component's secret arguments are masked in the error.
  */
 export function createGuard(name: string, parent: pulumi.Resource): Guard {
+    // Another component may be the caller.
+    const naming = getNaming();
     return async (work) => {
         try {
-            return await work();
+            return await withNaming(naming, work);
         } catch (error) {
-            const masked = listResolvedSecrets(parent).then((secrets) =>
-                maskError(error, secrets, (text) => rewordMessage(text, parent)),
-            );
+            const masked = listResolvedSecrets(parent).then((secrets) => maskError(error, secrets));
             if (error instanceof Error && canRunProviders()) {
                 // The Refusal is declared at once, so that the program cannot end while the message is being masked.
                 const message = masked.then(() => error.message);

@@ -1,11 +1,10 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run, without its secret arguments. */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, isInlineProgram } from "../../provider/engine/classes/engine";
-import { getUrnEnd, keepRunning } from "../../provider/engine/classes/internals";
+import { keepRunning } from "../../provider/engine/classes/internals";
 import { formatTable, type AccessResult } from "../../provider/shared/access/result";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
-import { findProductionPart, rewordForPart } from "../../provider/shared/text/production-terms";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { resolveUrn } from "./state/read-state";
 
@@ -47,16 +46,10 @@ export async function logError(message: string, component?: pulumi.Resource): Pr
 function log(message: string, component: pulumi.Resource, send: (text: string) => Promise<void>): void {
     keepRunning(async () => {
         const masked = maskArguments(message, await listResolvedSecrets(component));
-        const text = escapeMultiline(formatWarning(rewordMessage(masked, component)));
+        const text = escapeMultiline(formatWarning(masked));
         const waitsOutside = isInlineProgram() && pulumi.runtime.getEngine() !== undefined;
         await (waitsOutside ? resolveUrn(component.urn).then(() => send(text)) : send(text)).catch(
             () => undefined,
         );
     });
-}
-
-/** Words the message of a ProductionVault's part for that component's user. Its own messages need no change. */
-export function rewordMessage(message: string, component: pulumi.Resource): string {
-    const part = findProductionPart(getUrnEnd(component));
-    return part === "initialization" ? message : rewordForPart(message, part);
 }

@@ -1,4 +1,5 @@
 /** Defines the type names, internal inputs and internal settings that this package exchanges with Pulumi's engine. */
+import { type Naming, PRODUCTION_PARTS } from "../shared/text/naming";
 
 /** The Pulumi package name, which prefixes the plugin's resource types. */
 export const PACKAGE = "portcullis";
@@ -25,8 +26,8 @@ export const DEPLOYING_INPUT = "__deploying";
 /** The internal input that names the running stack: `<organization>/<project>/<stack>`. It is never stored. */
 export const STACK_INPUT = "__stack";
 
-/** The part of a ProductionVault that the resource belongs to, which decides how its messages are worded. */
-export const PART_INPUT = "__part";
+/** The internal input with the `Naming` of a resource in a ProductionVault, as JSON. It is never stored. */
+export const NAMING_INPUT = "__naming";
 
 /** The internal input with the stack's `DeployedAccounts`, as JSON. It is never stored. */
 export const ACCOUNTS_INPUT = "__accounts";
@@ -66,6 +67,25 @@ export function listStackNames(fullName: string): readonly string[] {
 export function parseUrn(urn: string): { readonly types: string; readonly name: string } {
     const [, , types = "", ...name] = urn.split("::");
     return { types, name: name.join("::") };
+}
+
+/**
+ * Returns the naming of each part that the ProductionVaults among these components declare, by the part's URN. The
+ * initialisation is no component, so its naming is under the URN of its parent.
+ */
+export function mapNamings(components: readonly string[]): ReadonlyMap<string | undefined, Naming> {
+    const namings = new Map<string | undefined, Naming>();
+    for (const urn of components) {
+        const { types, name: vault } = parseUrn(urn);
+        if (types.split("$").at(-1) !== `${PACKAGE}:index:ProductionVault`) continue;
+        namings.set(urn, { vault, part: "initialization" });
+        const start = urn.slice(0, -`::${vault}`.length);
+        for (const part of ["authority", "cluster", "issuer", "access"] as const) {
+            const { type, suffix } = PRODUCTION_PARTS[part];
+            namings.set(`${start}$${PACKAGE}:index:${type}::${vault}${suffix}`, { vault, part });
+        }
+    }
+    return namings;
 }
 
 /** The output in which a component stores what it was called (docs/adr/0052). */

@@ -2,7 +2,8 @@
 import { z } from "zod";
 import { PortcullisError } from "../shared/errors";
 import { parseJson } from "../shared/input/json";
-import { parseUrn, ATTEMPT_TYPE, IDENTITY_OUTPUT } from "./engine-names";
+import type { Naming } from "../shared/text/naming";
+import { parseUrn, ATTEMPT_TYPE, IDENTITY_OUTPUT, mapNamings } from "./engine-names";
 
 const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file state.json`.";
 
@@ -17,6 +18,8 @@ export interface ExportedResource {
     readonly name: string;
     /** The URN of its parent. */
     readonly parent?: string;
+    /** Set if its parent is a ProductionVault, or a part of one. */
+    readonly naming?: Naming | undefined;
     /** The name of its provider resource. */
     readonly provider?: string;
     /** The id of its provider resource. Unlike the name, it is unique in the stack. */
@@ -171,6 +174,7 @@ function parseDeployment(json: unknown, file: string): Deployment {
 
 function buildState({ resources, operations }: Deployment, readSecret: ReadSecret): ExportedState {
     const [firstResource] = resources;
+    const namings = mapNamings(resources.filter(({ custom }) => !custom).map(({ urn }) => urn));
     return {
         ...(firstResource && { stack: parseStackName(firstResource.urn) }),
         // `pendingReplacement` means that Pulumi has deleted the resource, and has not yet created its replacement.
@@ -181,6 +185,7 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 type: entry.type,
                 name: parseResourceName(entry.urn),
                 ...(entry.parent !== undefined && { parent: entry.parent }),
+                ...(namings.has(entry.parent) && { naming: namings.get(entry.parent) }),
                 // A provider reference is `<URN>::<id>`.
                 ...(entry.provider !== undefined && {
                     provider: parseResourceName(entry.provider.replace(/::[^:]*$/, "")),

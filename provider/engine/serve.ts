@@ -1,6 +1,5 @@
 /** Adapts a resource type's plain functions to the provider interface that Pulumi's engine calls. */
 import type { z } from "zod";
-import { rewordForPart, type ProductionPart } from "../shared/text/production-terms";
 import { cancellableSleep } from "./cancellation";
 import { deletesFirstError, findAutonamingExemption } from "../shared/autonaming";
 import { formatMessages, toWarnings, type Message } from "../shared/access/result";
@@ -14,9 +13,9 @@ import {
     PROVIDER_NAME_SETTING,
     SECRET_INPUTS,
     MASKED_VALUES_INPUT,
+    NAMING_INPUT,
     STACK_INPUT,
     STACK_NAME_SETTING,
-    PART_INPUT,
     toEngineTypes,
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
@@ -24,7 +23,6 @@ import { PortcullisError } from "../shared/errors";
 import { hasUnknown } from "./inputs";
 import {
     PartialFailure,
-    UNKNOWN,
     type CheckResult,
     type Context,
     type PlannedInputs,
@@ -36,8 +34,9 @@ import { maskArguments, maskError } from "../shared/text/mask-arguments";
 import { formatTruncatedList } from "../shared/text/shorten";
 import { stabilizeInputs } from "./stable-inputs";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
-import { UNKNOWN_SENTINELS, UNKNOWN_STRING } from "./unknown-sentinels";
+import { fromEngine, toEngine } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
+import { nameProperty, withNaming, type Naming } from "../shared/text/naming";
 
 export type { ReadConfig } from "./resource";
 
@@ -107,16 +106,14 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     let config = givenConfig;
     let client: Client | undefined;
     const now = (): Date => new Date();
-    // Only `check` is told a resource's part. Other calls know it if all resources of this type agree.
-    const parts = new Set<ProductionPart | undefined>();
-    const reword = (text: string): string =>
-        rewordForPart(text, parts.size === 1 ? [...parts][0] : undefined);
+    // Only `check` is told a resource's naming. Other calls know it if all resources of this type agree.
+    const namings = new Set<unknown>();
     const log = (messages: Message | readonly Message[]): void => {
         // Pulumi prints the message under the stack, so name the provider to show which account is meant.
         const provider = explicitProviderName(declared.provider);
         const start = provider === undefined ? "" : `With the provider "${provider}":\n`;
         for (const text of formatMessages(messages))
-            write(escapeMultiline(start + reword(maskArguments(text, declared.secrets))));
+            write(escapeMultiline(start + maskArguments(text, declared.secrets)));
     };
     const context = (): Context<Client> => ({
         get client() {
@@ -138,11 +135,16 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     };
     const encode = (values: object): Props => toEngine(type.storage?.pack({ ...values }) ?? values) as Props;
     const wrapHandler =
-        <Args extends unknown[], T>(handler: (...args: Args) => Promise<T>) =>
+        <Args extends unknown[], T>(
+            handler: (...args: Args) => Promise<T>,
+            findNaming: (...args: Args) => unknown = () => (namings.size === 1 ? [...namings][0] : undefined),
+        ) =>
         (...args: Args) =>
-            trackInFlight(handler(...args)).catch((error: unknown) => {
-                throw maskError(withoutStackTrace(explain(error, config)), declared.secrets, reword);
-            });
+            withNaming(parseNaming(findNaming(...args)), () => trackInFlight(handler(...args))).catch(
+                (error: unknown) => {
+                    throw maskError(withoutStackTrace(explain(error, config)), declared.secrets);
+                },
+            );
     // The engine passes back what `check` and the other handlers returned, so these casts are safe.
     const decodeInputs = (props: Props): Inputs => decode(props) as Inputs;
     const decodeState = (props: Props): State => decode(props) as State;
@@ -156,9 +158,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             return Promise.resolve();
         },
         check: wrapHandler(async (olds: unknown, news: unknown) => {
-            // The cast is safe: only DynamicResource sets this input.
-            const part = (news as Props)[PART_INPUT] as ProductionPart | undefined;
-            parts.add(part);
+            namings.add(readNamingInput(olds, news));
             const lastInputs = decode(olds ?? {}) as Props;
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
             const listed = (news as Props)[MASKED_VALUES_INPUT];
@@ -188,10 +188,10 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
                 failures: formatTruncatedList(failures, ({ property, reason }) => {
                     const text = maskArguments(reason, declared.secrets);
                     // Start a multi-line reason on a new line, below the engine's prefix.
-                    return text.includes("\n") ? `\n${text}` : `${property}: ${text}`;
-                }).map((reason) => ({ property: "", reason: escapeMultiline(rewordForPart(reason, part)) })),
+                    return text.includes("\n") ? `\n${text}` : `${nameProperty(property)}: ${text}`;
+                }).map((reason) => ({ property: "", reason: escapeMultiline(reason) })),
             };
-        }),
+        }, readNamingInput),
         diff: wrapHandler(async (id: string, olds: Props, news: Props) => {
             const state = decodeState(olds);
             const planned = decode(news) as PlannedInputs<Inputs>;
@@ -328,29 +328,13 @@ function readProgramInputs(news: unknown, declared: Declarations): Props {
     return hints === undefined ? inputs : { ...inputs, [HINTS_INPUT]: fromEngine(hints) };
 }
 
-/** Converts a value from the engine: sentinels become `UNKNOWN`; nulls and unused `__` properties are dropped. */
-export function fromEngine(value: unknown): unknown {
-    if (typeof value === "string") return UNKNOWN_SENTINELS.has(value) ? UNKNOWN : value;
-    if (Array.isArray(value)) return value.map(fromEngine);
-    if (typeof value !== "object" || value === null) return value ?? undefined;
-    return Object.fromEntries(
-        Object.entries(value)
-            .filter(([, part]) => part !== null && part !== undefined)
-            .filter(([key]) => !key.startsWith("__") || key === SECRET_INPUTS)
-            .map(([key, part]) => [key, fromEngine(part)]),
-    );
+function readNamingInput(_olds: unknown, news: unknown): unknown {
+    return (news as Props)[NAMING_INPUT];
 }
 
-/** Converts a value for the engine: `UNKNOWN` becomes its sentinel, and undefined properties are dropped. */
-export function toEngine(value: unknown): unknown {
-    if (value === UNKNOWN) return UNKNOWN_STRING;
-    if (Array.isArray(value)) return value.map(toEngine);
-    if (typeof value !== "object" || value === null) return value;
-    return Object.fromEntries(
-        Object.entries(value)
-            .filter(([, part]) => part !== undefined)
-            .map(([key, part]) => [key, toEngine(part)]),
-    );
+function parseNaming(input: unknown): Naming | undefined {
+    // The cast is safe: only DynamicResource sets this input.
+    return typeof input === "string" ? (JSON.parse(input) as Naming) : undefined;
 }
 
 /** Makes Pulumi store an object that was created before a later step failed. Pulumi defines the fields' names. */

@@ -1,6 +1,7 @@
 /** Finds resources in a stack's state by type, and tells which component each belongs to. */
 import type { z } from "zod";
 import type { Expiry, Gate } from "../shared/access/gate";
+import type { Naming } from "../shared/text/naming";
 import { parseUrn, PACKAGE, toEngineTypes } from "./engine-names";
 import { hasEncrypted, parseResourceName } from "./exported-state";
 
@@ -16,6 +17,8 @@ export interface StoredResource {
     /** The name of its provider resource. */
     readonly provider?: string | undefined;
     readonly isPendingDelete?: boolean | undefined;
+    /** Set if its parent is a ProductionVault, or a part of one. */
+    readonly naming?: Naming | undefined;
 }
 
 /** A component, or a resource that a program declares outside any component of this package. */
@@ -25,6 +28,7 @@ export interface Owner {
     /** The name of its class, such as `VaultCluster`. */
     readonly type: string;
     readonly name: string;
+    readonly naming?: Naming;
 }
 
 /** A resource whose outputs could not be parsed. */
@@ -85,9 +89,10 @@ export function toUnreadPart(resource: StoredResource, isEncrypted: boolean): Ac
     return { owner: findOwner(resource), unread: [{ name: resource.name, isEncrypted }] };
 }
 
-export function findOwner({ type, name, parent }: StoredResource): Owner {
+export function findOwner({ type, name, parent, naming }: StoredResource): Owner {
     const component = parent === undefined ? undefined : parseComponentUrn(parent);
-    return component ?? { id: `${type}::${name}`, type: type.slice(type.lastIndexOf(":") + 1), name };
+    if (component !== undefined) return { ...component, ...(naming && { naming }) };
+    return { id: `${type}::${name}`, type: type.slice(type.lastIndexOf(":") + 1), name };
 }
 
 /** Returns undefined unless the URN is that of a component of this package. */

@@ -1,4 +1,6 @@
-/** Lists the sentinel strings that Pulumi's engine sends in place of values that are not known yet. */
+/** Converts values to and from Pulumi's engine, which has sentinel strings in place of values that are not known yet. */
+import { SECRET_INPUTS } from "./engine-names";
+import { UNKNOWN } from "./resource";
 
 /** The sentinel for an unknown string. This provider also sends it for unknown values of every other type. */
 export const UNKNOWN_STRING = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
@@ -13,3 +15,28 @@ export const UNKNOWN_SENTINELS: ReadonlySet<unknown> = new Set([
     "e48ece36-62e2-4504-bad9-02848725956a",
     "dd056dcd-154b-4c76-9bd3-c8f88648b5ff",
 ]);
+
+/** Converts a value from the engine: sentinels become `UNKNOWN`; nulls and unused `__` properties are dropped. */
+export function fromEngine(value: unknown): unknown {
+    if (typeof value === "string") return UNKNOWN_SENTINELS.has(value) ? UNKNOWN : value;
+    if (Array.isArray(value)) return value.map(fromEngine);
+    if (typeof value !== "object" || value === null) return value ?? undefined;
+    return Object.fromEntries(
+        Object.entries(value)
+            .filter(([, part]) => part !== null && part !== undefined)
+            .filter(([key]) => !key.startsWith("__") || key === SECRET_INPUTS)
+            .map(([key, part]) => [key, fromEngine(part)]),
+    );
+}
+
+/** Converts a value for the engine: `UNKNOWN` becomes its sentinel, and undefined properties are dropped. */
+export function toEngine(value: unknown): unknown {
+    if (value === UNKNOWN) return UNKNOWN_STRING;
+    if (Array.isArray(value)) return value.map(toEngine);
+    if (typeof value !== "object" || value === null) return value;
+    return Object.fromEntries(
+        Object.entries(value)
+            .filter(([, part]) => part !== undefined)
+            .map(([key, part]) => [key, toEngine(part)]),
+    );
+}

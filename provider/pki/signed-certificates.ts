@@ -4,6 +4,7 @@ import { findChangedProperties } from "../engine/changes";
 import { checkInputs, hasUnknown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
 import { durationField } from "../shared/duration";
+import { nameProperty } from "../shared/text/naming";
 import { pemSchema } from "./fields";
 import {
     checkSignedCertificates,
@@ -133,7 +134,7 @@ function listCertificates(planned: PlannedInputs<SignedCertificatesInputs>): rea
         const getList = (byTier: unknown) => getKnownValue(byTier, tier) as readonly string[] | undefined;
         return {
             tier,
-            property: `signed.${tier}`,
+            property: nameProperty(`signed.${tier}`),
             pem,
             requests: getList(planned.requests),
             permittedDnsDomains: getList(planned.permittedDnsDomains),

@@ -6,6 +6,7 @@ import type { ResourceType } from "../engine/resource";
 import { listDependentsOfDeleted } from "../engine/stack-export";
 import { PortcullisError } from "../shared/errors";
 import { joinNamesTruncated } from "../shared/text/join-names";
+import { nameArgument } from "../shared/text/naming";
 import { isSameAuthority, parseBundle } from "./x509/issuance";
 import type { ParsedCertificate } from "./x509/parsed-certificate";
 import { parseRevocationList, type RevocationList } from "./x509/revocation-list";
@@ -41,7 +42,10 @@ export const LIST_RENEWAL =
     "Sign the next list with `portcullis sign crl --ca CA --key KEY --out LIST`, and run `pulumi up`: clients that check revocation refuse every certificate once it has run out.";
 
 /** A list with revocations cannot be withdrawn while its root is trusted. */
-export const ROOT_LIST_REMOVAL = "To remove this CRL, remove its root from `trustedRoots` in the same run.";
+
+export function formatRootListRemoval(): string {
+    return `To remove this CRL, remove its root from ${nameArgument("trustedRoots")} in the same run.`;
+}
 
 /** Creates nothing. Previews compare the program with this record, and `portcullis status` reads its dates. */
 export const trustRecord: ResourceType<RecordedTrust, RecordedTrust, undefined> = {

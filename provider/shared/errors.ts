@@ -1,6 +1,7 @@
 /** Defines the base class of this package's errors, which state what failed, why, and what to do about it. */
 import { shortenMessage } from "./text/shorten";
 import { escapeMultiline } from "./text/escape-controls";
+import { nameProperty } from "./text/naming";
 
 /** The kind of refusal or failure. A code never changes its meaning, so callers may switch on it. */
 export type ErrorCode =
@@ -64,6 +65,8 @@ export class PortcullisError extends Error {
     }
 }
 
+const bareProblems = new WeakMap<PortcullisError, string>();
+
 /** Builds the error for an invalid input. Do not quote the value in `problem`: it may be a private key. */
 export function invalidInput(
     property: string | undefined,
@@ -71,11 +74,18 @@ export function invalidInput(
     remedy: string,
     cause?: unknown,
 ): PortcullisError {
-    return new PortcullisError({
+    const error = new PortcullisError({
         code: "InvalidInput",
-        problem: property === undefined ? problem : `${property}: ${problem}`,
+        problem: property === undefined ? problem : `${nameProperty(property)}: ${problem}`,
         remedy,
         ...(property === undefined ? {} : { property }),
         cause,
     });
+    bareProblems.set(error, problem);
+    return error;
+}
+
+/** Returns an error's problem without the property before it, for a list that names the property itself. */
+export function getBareProblem(error: PortcullisError): string {
+    return bareProblems.get(error) ?? error.problem;
 }

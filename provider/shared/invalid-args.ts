@@ -1,7 +1,8 @@
 /** Reports all invalid arguments of a component in one error, each with its remedy. */
-import { PortcullisError } from "./errors";
+import { getBareProblem, PortcullisError } from "./errors";
 import type { CheckFailure } from "../engine/resource";
 import { formatTruncatedList } from "./text/shorten";
+import { nameComponent, nameProperty } from "./text/naming";
 
 /** Lets `collectFailures` recover the individual failures from an error that `invalidArgsError` created. */
 const failuresByError = new WeakMap<PortcullisError, readonly CheckFailure[]>();
@@ -13,10 +14,13 @@ export function invalidArgsError(
     failures: readonly CheckFailure[],
 ): PortcullisError {
     const [first, ...others] = failures;
-    const lines = formatTruncatedList(failures, ({ property, reason }) => `${property}: ${reason}`);
+    const lines = formatTruncatedList(
+        failures,
+        ({ property, reason }) => `${nameProperty(property)}: ${reason}`,
+    );
     const error = new PortcullisError({
         code: "InvalidInput",
-        problem: `${type} "${name}" is refused${others.length === 0 ? ":" : ` for ${failures.length} reasons:`}\n${lines.map((line) => `  - ${line}\n`).join("")}`,
+        problem: `${nameComponent(type, name)} is refused${others.length === 0 ? ":" : ` for ${failures.length} reasons:`}\n${lines.map((line) => `  - ${line}\n`).join("")}`,
         remedy: "Correct the program, and run it again.",
         ...(first !== undefined && others.length === 0 && { property: first.property }),
     });
@@ -37,8 +41,8 @@ export function collectFailures(...checks: readonly (() => unknown)[]): readonly
             return [];
         } catch (error) {
             if (!(error instanceof PortcullisError) || error.code !== "InvalidInput") throw error;
-            const { property = "args", message } = error;
-            const reason = message.startsWith(`${property}: `) ? message.slice(property.length + 2) : message;
+            const { property = "args", remedy } = error;
+            const reason = `${getBareProblem(error)} ${remedy}`;
             return failuresByError.get(error) ?? [{ property, reason }];
         }
     });

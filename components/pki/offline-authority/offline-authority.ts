@@ -20,12 +20,13 @@ import { publishTrust } from "./trust/publish-trust";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { registerTrust } from "../stack-trust";
-import { checkStillSigned, type SignedFiles } from "../keep-signed";
+import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
 import { inform, warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
 import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
+import { chooseWording, getNaming, nameProperty } from "../../../provider/shared/text/naming";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
 export type AuthorityStage = "requests" | "signed";
@@ -56,12 +57,12 @@ export class OfflineAuthority extends Component {
     /** Every certificate that was deployed and has not expired, including replaced and revoked ones. Not secret. */
     public readonly validCertificates: pulumi.Output<AuthorityCertificate[]>;
 
-    /** @param files only for ProductionVault, which reads `signed` from files */
+    /** @param handIn only for ProductionVault: what to do with the signed files */
     constructor(
         name: string,
         args: OfflineAuthorityArgs,
         opts?: pulumi.ComponentResourceOptions,
-        files?: SignedFiles,
+        handIn?: string,
     ) {
         super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
         args = this.parseArgs(withoutUnsignedLists(args), createAuthoritySchema(name));
@@ -69,14 +70,19 @@ export class OfflineAuthority extends Component {
         const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
         const deployed = this.createChildContext(args);
-        const stillSigned = checkStillSigned(deployed, "signed", { ...args, files }).then(() => {
-            if (this.stage === "requests")
-                inform(formatSigningSteps(args, certificates, files?.handIn), this);
+        const stillSigned = checkStillSigned(deployed, "signed", args).then(() => {
+            if (this.stage === "requests") inform(formatSigningSteps(args, certificates, handIn), this);
         });
         const trust = parseDeclaredTrust(args, certificates);
-        registerTrust({ name, roots: trust.roots, lists: trust.lists, allowOutage: args.allowOutage ?? [] });
+        registerTrust({
+            name,
+            naming: getNaming(),
+            roots: trust.roots,
+            lists: trust.lists,
+            allowOutage: args.allowOutage ?? [],
+        });
         const checked = stillSigned.then(() =>
-            deployed.guard(() => checkSignedKeys(deployed, args, certificates, files)),
+            deployed.guard(() => checkSignedKeys(deployed, args, certificates)),
         );
         const published = checked.then(() => publishTrust(this, deployed, args, trust));
         const afterCheck = createInputGate(published);
@@ -126,7 +132,7 @@ export class OfflineAuthority extends Component {
         answered?.apply((requestIndexByTier) => {
             for (const tier of SIGNED_TIERS.filter((candidate) => (requestIndexByTier[candidate] ?? 0) > 0)) {
                 warn(
-                    `signed.${tier} was issued for the previous CSR. Sign requests.${tier}, and replace signed.${tier} with the new certificate.`,
+                    `${nameProperty(`signed.${tier}`)} was issued for the previous CSR. Sign requests.${tier}, and replace ${nameProperty(`signed.${tier}`)} with the new certificate.`,
                     this,
                 );
             }
@@ -165,7 +171,7 @@ export class OfflineAuthority extends Component {
         );
         if (exhausted !== undefined)
             warn(
-                `signed: The path length of ${formatCertificate(exhausted.certificate)} does not let the intermediate sign VaultPki's issuing CA. Have a CA nearer the root sign it.`,
+                `${chooseWording("signed: ", "")}The path length of ${formatCertificate(exhausted.certificate)} does not let the intermediate sign VaultPki's issuing CA. Have a CA nearer the root sign it.`,
                 this,
             );
         return result.certificates;

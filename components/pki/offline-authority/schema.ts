@@ -16,6 +16,7 @@ import { normaliseRequest } from "../../../provider/pki/x509/request";
 import { findChildFailures } from "../../shared/arguments/child-checks";
 import type { OfflineAuthorityArgs, RevocationArgs, SignedArgs } from "./args";
 import { SIGNED_TIERS } from "./signing-steps";
+import { nameProperty } from "../../../provider/shared/text/naming";
 
 const revocationSchema = schemaFor<RevocationArgs>()
     .fields({
@@ -104,7 +105,7 @@ export function createAuthoritySchema(name: string): typeof argsSchema {
 export function checkSignedArgs(signed: SignedArgs): SignedCheckResult {
     const texts = SIGNED_TIERS.flatMap((tier) => {
         const pem = signed[tier];
-        return pem === undefined ? [] : [{ tier, property: `signed.${tier}`, pem }];
+        return pem === undefined ? [] : [{ tier, property: nameProperty(`signed.${tier}`), pem }];
     });
     return checkSignedCertificates(texts, new Date());
 }

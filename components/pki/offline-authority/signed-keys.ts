@@ -11,9 +11,10 @@ import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { readRequest } from "../../../provider/pki/x509/request";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { chooseWording } from "../../../provider/shared/text/naming";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
-import { knowsStackKeys, LOST_STATE_HINT, type SignedFiles } from "../keep-signed";
+import { knowsStackKeys, LOST_STATE_HINT } from "../keep-signed";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { checkSignedArgs } from "./schema";
 
@@ -24,7 +25,6 @@ export async function checkSignedKeys(
     { kind, name, readChildren }: DeployedContext,
     { intermediate }: OfflineAuthorityArgs,
     certificates: SignedArgs,
-    files: SignedFiles | undefined,
 ): Promise<void> {
     if (!knowsStackKeys()) return;
     const children = await readChildren();
@@ -38,7 +38,7 @@ export async function checkSignedKeys(
         if (deployed.some(({ outputs }) => hasOtherFaults || mayHaveKey(outputs, pem))) return undefined;
         const step =
             deployed.length === 0
-                ? `${files ? "Move it away, with any issuer.pem" : "Leave it out"}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`
+                ? `${chooseWording("Leave it out", "Move it away, with any issuer.pem")}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`
                 : `Replace it with a certificate for this CSR: pulumi stack export | jq -r '.deployment.resources[] | select(.urn | endswith("::${name}-${tier}-request")).outputs.requestPem'`;
         const problem = `The certificate is for a key that this stack does not have. ${step}`;
         return tier === "server" ? problem : checkKeyFile(intermediate.privateKeyFile, pem, problem);
@@ -46,8 +46,7 @@ export async function checkSignedKeys(
     const failures = [];
     for (const tier of ["intermediate", "server"] as const) {
         const reason = await findProblem(tier);
-        if (reason !== undefined)
-            failures.push({ property: files?.byTier[tier]?.path ?? `signed.${tier}`, reason });
+        if (reason !== undefined) failures.push({ property: `signed.${tier}`, reason });
     }
     throwIfFailures(kind, name, failures);
 }

@@ -9,6 +9,7 @@ import {
 } from "../../../provider/shared/autonaming";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { formatItems } from "../../../provider/shared/access/text";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { ComponentContext } from "../component-context";
 import type { DeployedContext } from "../labels";
@@ -112,7 +113,7 @@ export function replacementError(replacements: readonly Replacement[]): Portcull
         code: "Lockout",
         problem: `This update would replace ${names}, which removes access: the old and the new have the same name, so deleting one deletes both. Nothing was changed.`,
         remedy: [
-            "Removing `protect` does not help. Depending on the cause:",
+            `Removing ${nameArgument("protect")} does not help. Depending on the cause:`,
             "- `--replace`, `pulumi state taint` or a resource option: leave it out, or run `pulumi state untaint`. To repair an object, run `pulumi refresh`, and then `pulumi up`.",
             "- A policy that Pulumi replaces by deleting it first: keep it as it is, and add the new one under another name and label. Remove the old one in the next deployment.",
             "- A provider that is replaced: keep its settings, or give the component a provider with the old ones.",

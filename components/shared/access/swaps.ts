@@ -2,6 +2,7 @@
 import type { Removal } from "../../../provider/shared/access/removals";
 import { reviewAccess } from "../../../provider/shared/access/review";
 import { includesValue, type Setting, type SettingChange } from "../../../provider/shared/access/unchecked";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { getUnwrappedSecrets } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import { report } from "../warn";
@@ -40,7 +41,7 @@ export interface Swaps {
 
 export function relyOnAuthorities(argument: string, child: Deployed | undefined, planned: unknown): Reliance {
     const last = child && { ...readValidAuthorities(child.deployed), isSecret: child.wasSecret };
-    const fix = `keep today's CA in \`${argument}\`, add the new one, and deploy. Remove the old one in a later deployment, once no server needs it`;
+    const fix = `keep today's CA in ${nameArgument(argument)}, add the new one, and deploy. Remove the old one in a later deployment, once no server needs it`;
     return { argument, last, planned, read: readValidAuthorities, fix, hasKeys: true };
 }
 
@@ -72,7 +73,7 @@ export async function findSwaps(reliances: readonly Reliance[], parent: Context[
             const identity = [last, setting].map(({ value, isSecret }) =>
                 isSecret && !hasKeys ? "" : value,
             );
-            removals.push({ kind: "swap", from: `\`${argument}\``, items: shown, identity, fix });
+            removals.push({ kind: "swap", from: nameArgument(argument), items: shown, identity, fix });
         }
     }
     return { removals, unknown };

@@ -1,5 +1,6 @@
 /** Describes a VPC, and what programs in it must reach, as plain data. Undefined stands for what could not be read. */
 import { coversRange, parseRange, rangesOverlap, type AddressRange } from "../../../provider/shared/ranges";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** The private IPv4 ranges (RFC 1918, RFC 6598). */
 export const PRIVATE_RANGES = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"].map(
@@ -72,11 +73,13 @@ export function overlapsAny(ranges: readonly AddressRange[], others: readonly Ad
 
 export function formatDestinations(destinations: readonly Destination[]): string {
     return destinations
-        .map(({ name, property }) => (property === undefined ? name : `${name} (for \`${property}\`)`))
+        .map(({ name, property }) =>
+            property === undefined ? name : `${name} (for ${nameArgument(property)})`,
+        )
         .join(", ");
 }
 
 /** Returns the end of a sentence that says how to accept what the check cannot confirm. */
 export function formatAcceptance(items: readonly Pick<Destination, "name">[]): string {
-    return `add ${[...new Set(items.map(({ name }) => `"${name}"`))].join(", ")} to \`assumeReachable\`.`;
+    return `add ${[...new Set(items.map(({ name }) => `"${name}"`))].join(", ")} to ${nameArgument("assumeReachable")}.`;
 }

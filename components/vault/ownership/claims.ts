@@ -1,6 +1,7 @@
 /** Looks up the objects that a component is about to write in Vault, and refuses all that are not its own at once. */
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/state/read-state";
 import { warn } from "../../shared/warn";
 import { decideOwnership, type Claimant, type Found, type Ownership } from "./decision";
@@ -59,7 +60,7 @@ export async function checkClaims<Each extends Claim>(
 
 function describeConflict(claim: Claim, ownership: Ownership): string | undefined {
     if (ownership.status !== "foreign") return undefined;
-    const { what, property, alternative = `set another \`${property}\`` } = claim;
+    const { what, property, alternative = `set another ${nameArgument(property)}` } = claim;
     const remedy =
         ownership.wayToTake === undefined
             ? alternative.charAt(0).toUpperCase() + alternative.slice(1)

@@ -1,5 +1,6 @@
 /** Decides whose an existing object in Vault is, where "create" overwrites (docs/adr/0060). */
 import { tryParseJson } from "../../../provider/shared/json";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** The component that wants to write. */
 export interface Claimant {
@@ -49,7 +50,7 @@ export function decideOwnership(found: Found | Error | undefined, { kind, urn, a
         return { status: "foreign", reason: `${reason}. It holds ${formatContents(foreignContents)}` };
     if (!isAdoptable || adopt === undefined) return { status: "foreign", reason };
     if (adopt) return { status: "ours" };
-    const wayToTake = "If nothing else manages it any more, set `adopt: true` for one update.";
+    const wayToTake = `If nothing else manages it any more, set ${nameArgument("adopt", "true")} for one update.`;
     return { status: "foreign", reason, wayToTake };
 }
 

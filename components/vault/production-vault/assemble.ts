@@ -14,7 +14,8 @@ import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { VaultPki } from "../vault-pki/vault-pki";
 import type { ProductionSettings } from "./args";
 import { locate, type Folder } from "./folder";
-import { describeAuthorityFiles, describeIssuerFiles, REBUILD_STEP, listRenewalSteps } from "./next-steps";
+import { createAsPart } from "./namings";
+import { formatAuthorityHandIn, formatIssuerHandIn, REBUILD_STEP, listRenewalSteps } from "./next-steps";
 import {
     buildAccessArgs,
     buildAuthorityArgs,
@@ -25,6 +26,7 @@ import {
 } from "./parts";
 import { assertCanSignIn, buildSignIn } from "./sign-in";
 import { checkDeployed, claimFolder } from "./stack-checks";
+import { PRODUCTION_PARTS } from "../../../provider/shared/text/naming";
 
 /** The parts of a ProductionVault that is initialised, with all their outputs. */
 export interface ProductionParts {
@@ -57,21 +59,30 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
             parent,
         );
     const checked = guard(() => checkDeployed(context, args, folder));
-    const authority = new OfflineAuthority(
-        `${name}-authority`,
-        buildAuthorityArgs(args, folder),
-        { parent, dependsOn: waitForCheck(checked, undefined) },
-        describeAuthorityFiles(folder),
+    const asPart = createAsPart(name, folder);
+    const authority = asPart(
+        "authority",
+        () =>
+            new OfflineAuthority(
+                name + PRODUCTION_PARTS.authority.suffix,
+                buildAuthorityArgs(args, folder),
+                { parent, dependsOn: waitForCheck(checked, undefined) },
+                formatAuthorityHandIn(folder),
+            ),
     );
     const { tls, roots } = authority;
     if (tls === undefined) return { authority };
     // The CRLs resolve once the authority has accepted its files. Without a preview, the balancer would not wait for that.
     const accepted = Promise.all([checked, valueIfKnown(authority.revocationLists)]);
-    const cluster = new VaultCluster(
-        name,
-        { ...buildClusterArgs(args), tls },
-        { parent, dependsOn: waitForCheck(accepted, undefined) },
-        locate(folder.path, "snapshots"),
+    const cluster = asPart(
+        "cluster",
+        () =>
+            new VaultCluster(
+                name,
+                { ...buildClusterArgs(args), tls },
+                { parent, dependsOn: waitForCheck(accepted, undefined) },
+                locate(folder.path, "snapshots"),
+            ),
     );
     if (args.rebuild === "nodes") {
         inform(REBUILD_STEP, cluster);
@@ -79,35 +90,46 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
     }
 
     for (const step of listRenewalSteps(folder)) inform(step, parent);
-    const { initialization, provider, providerAddress } = initializeVault(
-        context,
-        cluster,
-        {
-            ...buildInitializationArgs(args, folder, ""),
-            address: args.address ?? cluster.url,
-            caCertificatePem: roots,
-            node: { authorityPem: roots, dnsNames: listServerNames(args) },
-        },
-        buildSignIn(folder, roots, guard),
+    const signIn = buildSignIn(folder, roots, guard);
+    const { initialization, provider, providerAddress } = asPart("initialization", () =>
+        initializeVault(
+            context,
+            cluster,
+            {
+                ...buildInitializationArgs(args, folder, ""),
+                address: args.address ?? cluster.url,
+                caCertificatePem: roots,
+                node: { authorityPem: roots, dnsNames: listServerNames(args) },
+            },
+            signIn,
+        ),
     );
     // What is inside Vault goes with its nodes. After a rebuild, the address leads to a cluster that must keep it.
     const inVault = { parent, provider, deletedWith: parent };
-    const issuer = new VaultPki(
-        `${name}-pki`,
-        { ...buildIssuerArgs(args, folder), address: cluster.url },
-        { ...inVault, dependsOn: initialization },
-        undefined,
-        describeIssuerFiles(folder),
+    const issuer = asPart(
+        "issuer",
+        () =>
+            new VaultPki(
+                name + PRODUCTION_PARTS.issuer.suffix,
+                { ...buildIssuerArgs(args, folder), address: cluster.url },
+                { ...inVault, dependsOn: initialization },
+                undefined,
+                formatIssuerHandIn(folder),
+            ),
     );
     // One edge is enough for the order, and each further one slows a refused `destroy`: see `ResourceChain`.
     const roles = Object.entries(issuer.workloadRoles).map(
         ([label, role]) => [label, { ...role, policies: withoutDependencies(role.policies) }] as const,
     );
     // It is declared even if it admits nobody, so that removing `access` is checked like any other lock-out.
-    const access = new VaultAccess(
-        `${name}-sign-in`,
-        { ...buildAccessArgs(args, Object.fromEntries(roles)), address: cluster.url },
-        { ...inVault, dependsOn: issuer.__lastChild },
+    const access = asPart(
+        "access",
+        () =>
+            new VaultAccess(
+                name + PRODUCTION_PARTS.access.suffix,
+                { ...buildAccessArgs(args, Object.fromEntries(roles)), address: cluster.url },
+                { ...inVault, dependsOn: issuer.__lastChild },
+            ),
     );
     return {
         authority,

@@ -2,8 +2,9 @@
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { isObject } from "../../shared/arguments/type-guards";
 import { describeArgs } from "../../shared/arguments/validate-args";
+import { PRODUCTION_PARTS } from "../../../provider/shared/text/naming";
 
-const PARTS = ["authority", "cluster", "initialization", "issuer", "access"] as const;
+const PARTS = Object.keys(PRODUCTION_PARTS);
 
 const FOR_DEVELOPMENT = "Leave it out. To try things out, use DevelopmentVault.";
 const FROM_FILES = "Put root-ca.pem, intermediate-ca.pem and vault.pem into `folder`.";

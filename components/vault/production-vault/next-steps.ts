@@ -1,27 +1,20 @@
 /** Words the next step of a ProductionVault in terms of its files. Its parts print the commands that sign. */
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { SignedFiles } from "../../pki/keep-signed";
 import { locatePage } from "../../../provider/shared/manual";
 import { listAwaitedFiles, type Folder } from "./folder";
 
 export const REBUILD_STEP = `The nodes are not initialised. Restore a snapshot with \`portcullis snapshot rebuild\`, then set \`rebuild\` to "adopt": see "Vault's region" in ${locatePage("docs/emergency/lost.md")}.`;
 
-export function describeAuthorityFiles(folder: Folder): SignedFiles {
-    const handIn = [
+export function formatAuthorityHandIn(folder: Folder): string {
+    return [
         `Put the signed files ${formatPlace(folder)}, but not the root's key.`,
         ...listAwaitedFiles(folder).map(([path, what]) => `The next run also needs ${path}: ${what}.`),
         "Then set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to an administrator's certificate and key, and run `pulumi up`.",
     ].join("\n");
-    return { byTier: folder.signed, keepArgument: "authority.keepSigned", requestOutput: "requests", handIn };
 }
 
-export function describeIssuerFiles(folder: Folder): SignedFiles {
-    return {
-        byTier: { issuer: folder.signed.issuer },
-        keepArgument: "issuer.keepSigned",
-        requestOutput: "issuerRequest",
-        handIn: `Then put issuer.pem ${formatPlace(folder)}, and run \`pulumi up\`.`,
-    };
+export function formatIssuerHandIn(folder: Folder): string {
+    return `Then put issuer.pem ${formatPlace(folder)}, and run \`pulumi up\`.`;
 }
 
 /** Says how to finish the renewal of each administrator who has a file with the next certificate. */

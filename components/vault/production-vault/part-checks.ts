@@ -4,18 +4,17 @@ import { checkInputs } from "../../../provider/engine/inputs";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { readNameConstraints } from "../../../provider/pki/offline/name-constraints";
 import { parseBundle } from "../../../provider/pki/x509/issuance";
-import { rewordForPart, type ProductionPart } from "../../../provider/shared/text/production-terms";
 import { initializationSchema, validateInitialization } from "../../../provider/vault/initialization/inputs";
 import { checkSignedArgs, createAuthoritySchema } from "../../pki/offline-authority/schema";
 import { toPreviewInputs } from "../../shared/arguments/child-checks";
 import { findPartFailures } from "../../shared/arguments/parse-args";
-import { rule } from "../../shared/arguments/rules";
-import { describeArgs } from "../../shared/arguments/validate-args";
+import { refuseAll, rule } from "../../shared/arguments/rules";
 import { accessSchema } from "../vault-access/schema";
 import { createClusterSchema } from "../vault-cluster/schema";
 import { pkiSchema } from "../vault-pki/schema";
 import { findServerAdministrators } from "./file-checks";
-import { locate, type Folder } from "./folder";
+import type { Folder } from "./folder";
+import { createAsPart } from "./namings";
 import {
     buildAccessArgs,
     buildAuthorityArgs,
@@ -25,28 +24,16 @@ import {
     reduceDomains,
 } from "./parts";
 import type { ProductionSettings } from "./args";
+import { nameProperty, type ProductionPart } from "../../../provider/shared/text/naming";
 
 /** Names each failure after the argument or the file that it comes from. The plain values must have valid types. */
 export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<object> {
-    const files = mapPropertiesToFiles(folder);
-    const { of: top } = describeArgs("ProductionVault");
     return rule((values, refuse) => {
         // The cast is safe: only inputs can be unknown, and the parts' builders pass those on without reading them.
         const args = toPreviewInputs(values) as unknown as ProductionSettings;
         const mismatch = explainOtherConstraints(args, folder);
         if (mismatch !== undefined) refuse("authority.intermediate.permittedDnsDomains", mismatch);
-        for (const [part, failures] of Object.entries(checkParts(name, args, folder)))
-            for (const { property, reason } of failures) {
-                const renamed = property.replace("pgpKeys", "shareHolders");
-                const [head = ""] = renamed.split(/[.[]/);
-                const isTop = head === "name" || Object.hasOwn(top, head);
-                // A resource adds an item's name to its index.
-                const file = files.get(property.replace(/\] ".*"/, "]"));
-                const text = reason.replaceAll(/\bsigned\.\w+/g, (tier) => files.get(tier) ?? tier);
-                // The cast is safe: `checkParts` has no other keys.
-                const reworded = rewordForPart(text, part as ProductionPart);
-                refuse(file ?? (isTop ? renamed : `${part}.${renamed}`), reworded);
-            }
+        refuseAll(refuse, checkParts(name, args, folder));
     });
 }
 
@@ -67,11 +54,12 @@ function explainOtherConstraints(args: ProductionSettings, folder: Folder): stri
         : `${problem} Set it to ${JSON.stringify(both)}, deploy with your former names, and have the root sign requests.intermediate again. Then add the new names.`;
 }
 
-function checkParts(
-    name: string,
-    args: ProductionSettings,
-    folder: Folder,
-): Record<ProductionPart, readonly CheckFailure[]> {
+function checkParts(name: string, args: ProductionSettings, folder: Folder): readonly CheckFailure[] {
+    const asPart = createAsPart(name, folder);
+    const check = (part: ProductionPart, findFailures: () => readonly CheckFailure[]) =>
+        asPart(part, () =>
+            findFailures().map(({ property, reason }) => ({ property: nameProperty(property), reason })),
+        );
     const initialization = {
         address: args.address ?? UNKNOWN,
         product: args.product,
@@ -79,53 +67,32 @@ function checkParts(
         auditDevices: UNKNOWN,
         ...buildInitializationArgs(args, folder, UNKNOWN),
     };
-    return {
-        authority: findPartFailures(
-            "OfflineAuthority",
-            buildAuthorityArgs(args, folder),
-            createAuthoritySchema(name),
+    return [
+        ...check("authority", () =>
+            findPartFailures(
+                "OfflineAuthority",
+                buildAuthorityArgs(args, folder),
+                createAuthoritySchema(name),
+            ),
         ),
-        cluster: findPartFailures(
-            "VaultCluster",
-            { ...buildClusterArgs(args), tls: UNKNOWN },
-            createClusterSchema(name),
+        ...check("cluster", () =>
+            findPartFailures(
+                "VaultCluster",
+                { ...buildClusterArgs(args), tls: UNKNOWN },
+                createClusterSchema(name),
+            ),
         ),
-        initialization: [
+        ...check("initialization", () => [
             ...checkInputs(initializationSchema, initialization, (planned) =>
                 validateInitialization(planned, {}),
             ).failures,
             ...findServerAdministrators(initialization.administrators, folder, new Date()),
-        ],
-        issuer: findPartFailures(
-            "VaultPki",
-            { ...buildIssuerArgs(args, folder), address: UNKNOWN },
-            pkiSchema,
+        ]),
+        ...check("issuer", () =>
+            findPartFailures("VaultPki", { ...buildIssuerArgs(args, folder), address: UNKNOWN }, pkiSchema),
         ),
-        access: findPartFailures(
-            "VaultAccess",
-            { ...buildAccessArgs(args, {}), address: UNKNOWN },
-            accessSchema,
+        ...check("access", () =>
+            findPartFailures("VaultAccess", { ...buildAccessArgs(args, {}), address: UNKNOWN }, accessSchema),
         ),
-    };
-}
-
-function mapPropertiesToFiles({
-    path,
-    signed,
-    trustedRoots,
-    lists,
-    administrators,
-    successors,
-    shareHolders = [],
-}: Folder): ReadonlyMap<string, string | undefined> {
-    return new Map([
-        ...Object.entries(signed).map(([tier, file]) => [`signed.${tier}`, file.path] as const),
-        ["signed", signed.issuer.path],
-        ["trustedRoots[0]", trustedRoots.path],
-        ...Object.keys(lists).map((file) => [`revocation.lists["${file}"]`, locate(path, file)] as const),
-        ...[...administrators, ...successors].map(
-            (file, index) => [`administrators[${index}].certificatePem`, file?.path] as const,
-        ),
-        ...shareHolders.map((file, index) => [`pgpKeys[${index}]`, file.path] as const),
-    ]);
+    ];
 }

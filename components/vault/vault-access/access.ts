@@ -12,6 +12,7 @@ import {
 import type { Removal } from "../../../provider/shared/access/removals";
 import { tryParseJson } from "../../../provider/shared/json";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
+import { nameArgument, nameProperty } from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
 import {
@@ -207,7 +208,9 @@ function requireValues(values: Readonly<Record<string, string>>): Entry["conditi
 }
 
 function listUnknown(property: string, values: Readonly<Record<string, unknown>>): string[] {
-    return Object.keys(values).flatMap((name) => (hasUnknown(values[name]) ? [`${property}.${name}`] : []));
+    return Object.keys(values).flatMap((name) =>
+        hasUnknown(values[name]) ? [nameProperty(`${property}.${name}`)] : [],
+    );
 }
 
 const ISSUER_GAIN = { so: "Vault takes the issuer's keys from a server with another CA" };
@@ -223,7 +226,12 @@ export function findLostMfa({ people }: AccessSettings, deployed: readonly Gate[
     const hadMfa = deployed.some(({ entries }) => entries.some(({ conditions }) => conditions.mfa));
     const items =
         hadMfa && people !== undefined && people.mfa === undefined ? ["the check of a second factor"] : [];
-    return { kind: "protection", from: "the people's sign-in", items, fix: "put `oidc.mfa` back" };
+    return {
+        kind: "protection",
+        from: "the people's sign-in",
+        items,
+        fix: `put ${nameArgument("oidc.mfa")} back`,
+    };
 }
 
 export function listAdministratorGroups({ who, conditions, hasAllRights }: Entry): readonly string[] {

@@ -4,6 +4,7 @@ import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { parseAttempt } from "../../../provider/shared/access/attempt";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { RECORD_SUFFIX, type DeployedChild } from "../../shared/state/find-deployment";
 import type { Claim } from "../ownership/claims";
 import { formatContents } from "../ownership/decision";
@@ -139,7 +140,7 @@ function claimRedirection(existing: Existing, method: Method): AccessClaim[] {
         const others = await listForeignRoles(existing, method);
         return others.length === 0 ? undefined : { obstacle: describeRedirection(others) };
     };
-    const alternative = `restore \`${argument}\`, or first ${describeMove(mount)}`;
+    const alternative = `restore ${nameArgument(argument)}, or first ${describeMove(mount)}`;
     return [{ what: `The auth method "${mount}"`, property: argument, alternative, find }];
 }
 
@@ -193,7 +194,9 @@ function claimRole(
         };
     };
     const rename =
-        type === "jwt" ? `give yours another name in \`${argument}.roles\`` : "set another `oidc.mount`";
+        type === "jwt"
+            ? `give yours another name in ${nameArgument(`${argument}.roles`)}`
+            : `set another ${nameArgument("oidc.mount")}`;
     return [
         {
             what: `The role "${path}"`,
@@ -238,7 +241,7 @@ export function listGroupClaims(
     const groupClaim: AccessClaim = {
         what: `The Vault group ${isSecret ? "" : `"${name}" `}for groups["${label}"]`,
         property: "oidc.mount",
-        alternative: "rename that group, or set another `oidc.mount`, which is the prefix of its name",
+        alternative: `rename that group, or set another ${nameArgument("oidc.mount")}, which is the prefix of its name`,
         async find() {
             const group = await readGroup();
             const owner = group?.metadata?.owner?.match(/^urn:pulumi:.*/s)?.[0];

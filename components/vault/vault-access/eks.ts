@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { warn } from "../../shared/warn";
 import type { VaultWorkloadsArgs } from "./args";
+import { nameProperty } from "../../../provider/shared/text/naming";
 
 const ISSUER = /^https:\/\/oidc[.-]eks\./;
 /** The issuer as IAM writes it, without a scheme, and the API server's endpoint. */
@@ -20,7 +21,7 @@ export function warnOfFixedKeys(
     parent: pulumi.Resource,
 ): void {
     if (publicKeys === undefined) return;
-    const warning = `workloads["${label}"].publicKeys: EKS replaces its signing key every seven days, and its workloads are then locked out. Leave this out, and let Vault's nodes reach the issuer.`;
+    const warning = `${nameProperty(`workloads["${label}"].publicKeys`)}: EKS replaces its signing key every seven days, and its workloads are then locked out. Leave this out, and let Vault's nodes reach the issuer.`;
     pulumi.output(issuer).apply((url) => {
         if (ISSUER.test(url)) warn(warning, parent);
     });

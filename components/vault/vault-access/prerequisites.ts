@@ -13,6 +13,7 @@ import { readDeployedTrust } from "./deployed";
 import type { PlannedCluster, PlannedSettings } from "./planned";
 import type { AccessSettings } from "./settings";
 import { listAdministratorGrants } from "./stack-policies";
+import { nameProperty } from "../../../provider/shared/text/naming";
 
 /** The hosts at which EKS, GKE and AKS publish their clusters' keys. */
 const PUBLIC_ISSUER = /^oidc[.-]eks\.|^container\.googleapis\.com$|\.oic\.prod-aks\.azure\.com$/;
@@ -56,7 +57,7 @@ function explainDiscovery(
         if (publicKeys !== undefined || issuer === UNKNOWN) continue;
         if (readDeployedTrust(children, mount)?.oidc_discovery_url === issuer) continue;
         const kind = classifyIssuer(issuer, caBundle !== undefined);
-        const message = `workloads["${label}"].issuer: ${DISCOVERY_ADVICE}`;
+        const message = `${nameProperty(`workloads["${label}"].issuer`)}: ${DISCOVERY_ADVICE}`;
         if (kind === "apiServer") warn(message, parent);
         if (kind === "unclear") inform(message, parent);
     }

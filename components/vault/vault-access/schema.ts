@@ -31,6 +31,7 @@ import { isMistakenEksIssuer } from "./eks";
 import { parseSigningKeys } from "./public-keys";
 import { withoutTrustedBlocks } from "../../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../../provider/pki/chains/trusted-roots";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 const RESERVED_MOUNTS = new Map([
     ["cert", "Administrators and nodes sign in there with their certificates."],
@@ -177,7 +178,10 @@ export const accessSchema = schemaFor<VaultAccessArgs>()
         rule(({ oidc, groups }, refuse) => {
             const hasGroups = Object.keys(groups).length > 0;
             if (!oidc && hasGroups)
-                refuse("oidc", "It is missing. Give the identity provider that has the `groups`.");
+                refuse(
+                    "oidc",
+                    `It is missing. Give the identity provider that has the ${nameArgument("groups")}.`,
+                );
             if (oidc && !hasGroups)
                 refuse(
                     "groups",

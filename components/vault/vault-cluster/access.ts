@@ -3,6 +3,7 @@ import { UNKNOWN, type PlannedInputs } from "../../../provider/engine/resource";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isLoopback } from "../../../provider/shared/https/no-proxy";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
 import type { DeployerLookup } from "../../shared/access/deployer";
 import { resolvePlanned } from "../../shared/access/planned-values";
@@ -119,7 +120,7 @@ export function createTunnelLookup(address: unknown): DeployerLookup {
     return {
         identify: ({ who, isAuxiliary }) => (isAuxiliary === true ? who : undefined),
         source: "`address`",
-        fix: "keep `enableSsm` until `pulumi up` has worked without the tunnel: add your network to `clients`, and remove `address`",
+        fix: `keep ${nameArgument("enableSsm")} until \`pulumi up\` has worked without the tunnel: add your network to \`clients\`, and remove \`address\``,
         async findCurrent() {
             const { all: url } = await resolvePlanned(address);
             const isTunnel = typeof url === "string" && URL.canParse(url) && isLoopback(new URL(url));
@@ -135,7 +136,7 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
         const certificate = { at: notAfter.toISOString(), fingerprint: x509.fingerprint256 };
         const deploy = "and run `pulumi up`. Nodes load it within ten minutes.";
         if (index === 0) {
-            const renewal = `Have its issuer renew it, put the new certificate in \`tls.certificate\`, ${deploy}`;
+            const renewal = `Have its issuer renew it, put the new certificate in ${nameArgument("tls.certificate")}, ${deploy}`;
             return { what: `the server certificate of Vault "${name}"`, renewal, ...certificate };
         }
         const subject = commonNames[0] === undefined ? "" : ` "${commonNames[0]}"`;
@@ -157,7 +158,7 @@ export const CLUSTER_UNCHECKED: UncheckedArguments = {
     egressCidrs: [
         readList(),
         { so: "the nodes reach more networks" },
-        "keep one of today's ranges in `egressCidrs`. Confirm the change once the others reach AWS's services, and the issuers of all who sign in",
+        "keep one of today's ranges. Confirm the change once the others reach AWS's services, and the issuers of all who sign in",
     ],
     permissionsBoundary: [readText(), BOUNDARY_GAIN],
     telemetry: [readList(), { may: "reach the nodes' port for metrics" }],
@@ -180,7 +181,7 @@ export function listTlsReliances(
                     : settings["tls.authorities"],
             planned: [tls.certificate, tls.authorities],
             read: readServerRoot,
-            fix: "keep today's certificate, add the new root to `tls.authorities`, and deploy. Change `tls.certificate` in a later deployment, once every client trusts both roots",
+            fix: `keep today's certificate, add the new root to ${nameArgument("tls.authorities")}, and deploy. Change ${nameArgument("tls.certificate")} in a later deployment, once every client trusts both roots`,
             hasKeys: true,
         },
         {
@@ -188,7 +189,7 @@ export function listTlsReliances(
             last: settings.serverName?.value === serverName ? undefined : settings.serverName,
             planned: tls.certificate,
             read: readServerNames,
-            fix: "give `tls.certificate` both names, and deploy. Drop the old one in a later deployment, once clients use the new one",
+            fix: `give ${nameArgument("tls.certificate")} both names, and deploy. Drop the old one in a later deployment, once clients use the new one`,
         },
     ];
 }

@@ -4,6 +4,7 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { locatePage } from "../../../provider/shared/manual";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { formatStateDeleteCommand } from "../../shared/labels";
 import type { SealKey } from "./resources/keys";
 import type { PlannedSettings } from "./node/settings";
@@ -43,7 +44,7 @@ function checkOwner({ group, history }: ExistingCluster, adopt: boolean): readon
     const reason =
         group.settings === undefined
             ? `An Auto Scaling group named "${group.name}" already exists, and is not a Vault cluster. Choose another name.`
-            : `The cluster "${group.name}" already runs on AWS, sealed by ${group.settings.kmsKeyArn}, but is not in this stack's state. If the state was lost, set \`adopt: true\` to adopt the cluster: see "Vault's stack" in ${locatePage("docs/emergency/lost.md")}. For a second cluster, choose another name.`;
+            : `The cluster "${group.name}" already runs on AWS, sealed by ${group.settings.kmsKeyArn}, but is not in this stack's state. If the state was lost, set ${nameArgument("adopt", "true")} to adopt the cluster: see "Vault's stack" in ${locatePage("docs/emergency/lost.md")}. For a second cluster, choose another name.`;
     return [{ property: "clusterName", reason }];
 }
 
@@ -65,7 +66,7 @@ async function checkDowngrade(
 ): Promise<readonly CheckFailure[]> {
     const version = getServerVersion(binary);
     if (!rolling || version === undefined || !(await areAllNewer(parent, group, version))) return [];
-    const reason = `All nodes of "${group.name}" run a newer release line than ${version}. The older version may be unable to read their data. Declare the version that the nodes run. To downgrade anyway, set \`upgrades.rolling: false\` as well, and rebuild the cluster from a snapshot of ${getReleaseLine(version)}.`;
+    const reason = `All nodes of "${group.name}" run a newer release line than ${version}. The older version may be unable to read their data. Declare the version that the nodes run. To downgrade anyway, set ${nameArgument("upgrades.rolling", "false")} as well, and rebuild the cluster from a snapshot of ${getReleaseLine(version)}.`;
     return [{ property: "binary", reason }];
 }
 
@@ -117,10 +118,10 @@ export function verifySealKey(
             const steps = [
                 "If the nodes' key is scheduled for deletion, cancel that in KMS, and enable the key.",
                 ...(urn === undefined
-                    ? ["Set `seal.kmsKeyArn` to the nodes' key, and deploy."]
+                    ? [`Set ${nameArgument("seal.kmsKeyArn")} to the nodes' key, and deploy.`]
                     : [
                           `Remove the stack's key from the state: ${formatStateDeleteCommand(urn)}`,
-                          "Set `adopt: true`, and deploy. The stack then takes the nodes' key.",
+                          `Set ${nameArgument("adopt", "true")}, and deploy. The stack then takes the nodes' key.`,
                       ]),
             ].map((step, index) => `\n    ${index + 1}. ${step}`);
             const reason = `The nodes are sealed by ${deployedKeyArn}, but the stack has the key ${arn}. No new node could join with the stack's key.${steps.join("")}`;

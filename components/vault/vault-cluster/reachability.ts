@@ -11,6 +11,7 @@ import {
     parseRange,
     type AddressRange,
 } from "../../../provider/shared/ranges";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { findDependencies } from "../../shared/output-dependencies";
@@ -57,14 +58,15 @@ const LOG_SERVICE = toService("logs", "audit");
 const TUNNEL_SERVICES = ["ssm", "ssmmessages"].map((name) => toService(name, "enableSsm"));
 const METRICS_SERVICE = toService("monitoring", "alarms");
 /** Nodes boot without the log service too, so nothing else would stop a deployment that loses the audit log. */
-const LOG_FAILURE: CheckFailure = {
-    property: "audit",
-    reason: `Nodes could not reach CloudWatch Logs, so their audit log would be lost. The VPC has no interface endpoint with private DNS for "logs", and \`egressCidrs\` or the subnets' routes allow no way to the internet. Deploy that endpoint, or set \`audit: { enabled: false }\` to keep no log. If this update creates the endpoint, or nodes have another path, ${formatAcceptance([LOG_SERVICE])}`,
-};
+function describeLostLog(): CheckFailure {
+    return {
+        property: "audit",
+        reason: `Nodes could not reach CloudWatch Logs, so their audit log would be lost. The VPC has no interface endpoint with private DNS for "logs", and ${nameArgument("egressCidrs")} or the subnets' routes allow no way to the internet. Deploy that endpoint, or set ${nameArgument("audit", "{ enabled: false }")} to keep no log. If this update creates the endpoint, or nodes have another path, ${formatAcceptance([LOG_SERVICE])}`,
+    };
+}
+
 const UNFINISHED_NOTE =
     " If this deployment is still creating the network, the next preview checks it again.";
-const UNKNOWN_EGRESS =
-    "`egressCidrs` is not checked yet, because the preview does not know it. `pulumi up` checks it before it changes the cluster.";
 
 /** Resolves once the check has passed. */
 export async function checkReachability(
@@ -118,9 +120,14 @@ export async function checkReachability(
             ...listRouteWarnings(network, others, "nodes"),
             ...listSourceWarnings(network, sources),
         ];
-        for (const text of [...reader.listWarnings(), ...(cidrs ? [] : [UNKNOWN_EGRESS])]) warn(text, parent);
+        for (const text of reader.listWarnings()) warn(text, parent);
+        if (!cidrs)
+            warn(
+                `${nameArgument("egressCidrs")} is not checked yet, because the preview does not know it. \`pulumi up\` checks it before it changes the cluster.`,
+                parent,
+            );
         for (const text of warnings) warn(isUnfinished ? text + UNFINISHED_NOTE : text, parent);
-        throwIfFailures("VaultCluster", name, losesLog ? [...failures, LOG_FAILURE] : failures);
+        throwIfFailures("VaultCluster", name, losesLog ? [...failures, describeLostLog()] : failures);
     });
 }
 
@@ -167,7 +174,7 @@ function reviewEgress(
         })),
         doubts: [...doubtful].map(
             ([{ text }, missed]) =>
-                `Within \`egressCidrs\`, nodes may not reach ${formatDestinations(missed)}. ${text} If you know that nodes can connect, ${formatAcceptance(missed)}`,
+                `Within ${nameArgument("egressCidrs")}, nodes may not reach ${formatDestinations(missed)}. ${text} If you know that nodes can connect, ${formatAcceptance(missed)}`,
         ),
     };
 }
@@ -216,6 +223,6 @@ function listSourceWarnings(network: Network, sources: readonly Source[]): strin
         .filter(({ cidr }) => isOutside(network, parseRange(cidr)))
         .map(
             ({ property, cidr }) =>
-                `\`${property}\`: ${cidr} is outside the VPC (${network.cidrs?.join(", ") ?? ""}), and no route to it was found, so probably nobody can connect from there. Correct the range, or add a route. If it is connected in another way, such as by a prefix list or a route that a VPN propagates, ${formatAcceptance([{ name: cidr }])}`,
+                `${nameArgument(property)}: ${cidr} is outside the VPC (${network.cidrs?.join(", ") ?? ""}), and no route to it was found, so probably nobody can connect from there. Correct the range, or add a route. If it is connected in another way, such as by a prefix list or a route that a VPN propagates, ${formatAcceptance([{ name: cidr }])}`,
         );
 }

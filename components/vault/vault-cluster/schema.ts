@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { derivePublicKeyPem, validateTlsFiles } from "../../../provider/vault/nodes/tls-files";
 import { kmsKeyArnField, policyArnField } from "../../shared/arguments/aws-fields";
 import { protectField, checkedText, integerField, textField } from "../../shared/arguments/fields";
@@ -113,7 +114,8 @@ const clusterSchema = schemaFor<VaultClusterArgs>()
     .check(
         rule((args, refuse) => {
             if (isGiven(args, "subnets") !== isGiven(args, "subnetIds")) return;
-            if (isGiven(args, "subnets")) refuse("subnetIds", "`subnets` is set too. Remove one of the two.");
+            if (isGiven(args, "subnets"))
+                refuse("subnetIds", `${nameArgument("subnets")} is set too. Remove one of the two.`);
             else refuse("subnetIds", "It is missing. Give a list of subnet ids, one for each zone.");
         }),
         rule((args, refuse) => {

@@ -26,6 +26,7 @@ import {
 } from "../../shared/access/unchecked-arguments";
 import type { Allowance } from "../../shared/access/gains";
 import type { Setting } from "../../../provider/shared/access/unchecked";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
 /** Where a client signs in. Changing any part breaks the clients that are set up today. */
@@ -114,7 +115,7 @@ export function releaseMovedAppRoles(
     // A refusal quotes the deployed gate's `fix` only if no AppRole is left.
     return gates.map((gate) => ({
         ...gate,
-        fix: "keep the AppRoles, and deploy `workloads` first, with `backup` if snapshots are taken. Remove the AppRoles in a later deployment, once their clients sign in by JWT",
+        fix: `keep the AppRoles, and deploy ${nameArgument("workloads")} first, with \`backup\` if snapshots are taken. Remove the AppRoles in a later deployment, once their clients sign in by JWT`,
         entries: gate.entries.map((entry) =>
             movedNames.includes(entry.who) ? { ...entry, isAuxiliary: true } : entry,
         ),
@@ -128,7 +129,7 @@ function buildGate(name: string, entries: Entry[]): Gate {
         entries,
         protectBy: ["address"],
         unchecked: ["who has a secret id, or which address Vault sees behind a proxy"],
-        fix: "add the new range to `boundCidrs`, deploy, and remove the old one once the clients have moved. Keep each AppRole's `name`, the `authMount` and the provider's namespace: clients must be set up again if one changes",
+        fix: `add the new range to \`boundCidrs\`, deploy, and remove the old one once the clients have moved. Keep each AppRole's \`name\`, the ${nameArgument("authMount")} and the provider's namespace: clients must be set up again if one changes`,
         briefRecovery: "An administrator restores the arguments, and runs `pulumi up`.",
         recovery:
             "An administrator of Vault needs no AppRole: restore the arguments, and run `pulumi up`. If an AppRole was deleted, deliver its new role id and secret id.",
@@ -175,7 +176,7 @@ export function listIssuerExpiries(
             parseBundle(parents[tier]).map((authority, index) => ({
                 what: `the ${index === 0 ? `${tier} certificate` : `authority ${formatCertificate(authority)}`} above the issuer of VaultPki "${name}"`,
                 at: authority.notAfter.toISOString(),
-                renewal: `Have its owner renew it for the same key, and deploy it as \`signed.${tier}\`.`,
+                renewal: `Have its owner renew it for the same key, and deploy it as ${nameArgument(`signed.${tier}`)}.`,
                 fingerprint: authority.x509.fingerprint256,
             })),
         ),
@@ -193,7 +194,7 @@ export function describeSecretIdExpiry(
         what: `the newest secret id of the AppRole ${role.name} of VaultPki "${name}"`,
         at: new Date(end).toISOString(),
         ends: { appRole: role.name },
-        renewal: `Set \`${property}.secretIdGeneration: ${role.secretIdGeneration + 1}\`, run \`pulumi up\`, and deliver the new secret id.`,
+        renewal: `Set ${nameArgument(`${property}.secretIdGeneration`, String(role.secretIdGeneration + 1))}, run \`pulumi up\`, and deliver the new secret id.`,
     };
 }
 
@@ -201,7 +202,7 @@ export const PKI_UNCHECKED: UncheckedArguments = {
     role: [
         readText(),
         undefined,
-        "keep `role`. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+        "keep today's name. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
     ],
     domains: [
         readDomains,

@@ -10,6 +10,7 @@ import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
 import { isDnsLabel } from "../../kubernetes/api/names";
 import { countryField } from "../../pki/country";
 import {
+    checkedText,
     protectField,
     generationField,
     durationBetween,
@@ -27,6 +28,7 @@ import {
 } from "../../shared/arguments/rules";
 import { limitList, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { collectFailures } from "../../../provider/shared/invalid-args";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { boundCidrsField, originField } from "../fields";
 import { DEFAULT_ISSUER_ACCOUNT } from "../jwt-auth";
 import type { AppRoleArgs, DrillRoleArgs, SnapshotRoleArgs, VaultPkiArgs } from "./args";
@@ -57,9 +59,10 @@ export const subjectField = textField(
     (text) => text.trim() === text && /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]{1,64}$/u.test(text),
     "Invalid text for a certificate's subject. Use 1 to 64 characters, without control characters and without spaces at either end.",
 );
-const domainField = textField(
-    (name) => isDnsName(name) && !name.startsWith("*"),
-    'Invalid domain. Use a DNS name without "*", for example "priv.example.org". For wildcards, set `allowWildcards`.',
+const domainField = checkedText((name) =>
+    isDnsName(name) && !name.startsWith("*")
+        ? undefined
+        : `Invalid domain. Use a DNS name without "*", for example "priv.example.org". For wildcards, set ${nameArgument("allowWildcards")}.`,
 );
 export const domainsField = z
     .array(domainField)
@@ -139,11 +142,13 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
         protect: protectField,
     })
     .check(
-        refuseIf(
-            (args) => !isGiven(args, "workloads") && !isGiven(args, "certManager"),
-            "certManager",
-            'cert-manager cannot sign in. Give `workloads: {}` for a cert-manager that signs in with its service account. For an AppRole, give the networks that it connects from: { boundCidrs: ["10.0.0.0/16"] }.',
-        ),
+        rule((args, refuse) => {
+            if (!isGiven(args, "workloads") && !isGiven(args, "certManager"))
+                refuse(
+                    "certManager",
+                    `cert-manager cannot sign in. Give ${nameArgument("workloads", "{}")} for a cert-manager that signs in with its service account. For an AppRole, give the networks that it connects from: { boundCidrs: ["10.0.0.0/16"] }.`,
+                );
+        }),
         refuseIf(
             (args) => isGiven(args, "drill") && findCanary(args) === undefined,
             "drill",
@@ -176,7 +181,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
                 if (/^jwt-(sign|snapshot|drill)$/.test(name))
                     refuse(
                         property,
-                        "This AppRole's policy would have the same name as one of `workloads`. Use another name.",
+                        `This AppRole's policy would have the same name as one of ${nameArgument("workloads")}. Use another name.`,
                     );
         }),
         // Vault cannot mount at, above or below a path that is in use.

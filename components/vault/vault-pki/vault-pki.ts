@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
-import { checkStillSigned, type SignedFiles } from "../../pki/keep-signed";
+import { checkStillSigned } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
 import { tieToCluster } from "../cluster-contents";
 import { registerNamespace } from "../namespaces";
@@ -78,14 +78,14 @@ export class VaultPki extends GateComponent {
 
     /**
      * @param signIssuer only for DevelopmentVault, which signs the issuer in the same deployment
-     * @param files only for ProductionVault, which reads `signed` from files
+     * @param handIn only for ProductionVault: what to do with the signed file
      */
     constructor(
         name: string,
         args: VaultPkiArgs,
         opts?: pulumi.ComponentResourceOptions,
         signIssuer?: SignIssuer,
-        files?: SignedFiles,
+        handIn?: string,
     ) {
         super({ type: "portcullis:index:VaultPki" }, name, tieToCluster(args, opts));
         const parsed = this.parseArgs(args, pkiSchema);
@@ -101,8 +101,8 @@ export class VaultPki extends GateComponent {
         const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
         const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
-        const stillSigned = checkStillSigned(deployed, "certificates", { ...parsed, files }).then(() => {
-            if (this.stage === "requests") inform(`${name}: ${formatSigningStep(files)}`, this);
+        const stillSigned = checkStillSigned(deployed, "certificates", parsed).then(() => {
+            if (this.stage === "requests") inform(`${name}: ${formatSigningStep(handIn)}`, this);
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);

@@ -1,13 +1,16 @@
 /** Lists the arguments of VaultPki that work, but are unwise. */
 import { APP_ROLE_PROPERTIES } from "./schema";
 import { toSeconds, type VaultPkiSettings } from "./settings";
+import { nameProperty } from "../../../provider/shared/text/naming";
 
 /** Top-level domains that are set aside for private use, or that Consul and Kubernetes use. */
 const PRIVATE_TOP_LEVEL = ["internal", "local", "localhost", "test", "example", "consul", "svc"];
 
 export function listUnwiseSettings(settings: VaultPkiSettings): readonly string[] {
     const warnAbove = (property: string, seconds: number | undefined, limit: string, risk: string) =>
-        (seconds ?? 0) > toSeconds(limit) ? [`${property}: ${risk} Use at most "${limit}".`] : [];
+        (seconds ?? 0) > toSeconds(limit)
+            ? [`${nameProperty(property)}: ${risk} Use at most "${limit}".`]
+            : [];
     return [
         ...settings.limits.domains
             .filter((domain) => !domain.includes(".") && !PRIVATE_TOP_LEVEL.includes(domain))

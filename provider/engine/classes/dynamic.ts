@@ -2,7 +2,7 @@
 import type { Client } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
 import { AUTONAMING_SETTING } from "../../shared/autonaming";
-import { findProductionPart } from "../../shared/text/production-terms";
+import { getNaming } from "../../shared/text/naming";
 import {
     ACCOUNTS_INPUT,
     AUTONAMING_INPUT,
@@ -12,7 +12,7 @@ import {
     PACKAGE,
     SECRET_INPUTS,
     STACK_INPUT,
-    PART_INPUT,
+    NAMING_INPUT,
 } from "../engine-names";
 import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
@@ -21,7 +21,7 @@ import { chooseProvider } from "./plugin";
 import { setRootResource } from "./root-resource";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
-import { isProgramProcess, getMocks, getUrnEnd } from "./internals";
+import { isProgramProcess, getMocks } from "./internals";
 import { listSecretInputs, markMissingOutputs } from "./nested-outputs";
 
 export { toDynamicType } from "../engine-names";
@@ -74,10 +74,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             .filter(([key]) => limits.includes(key) && canRunProviders())
             .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
         const usesAccount = isOutscale || (declaration.uses === "outscale" && HINTS_INPUT in args);
-        const part =
-            canRunProviders() && token !== "shared:Refusal"
-                ? findProductionPart(getUrnEnd(opts.parent))
-                : undefined;
+        const naming = canRunProviders() && token !== "shared:Refusal" ? getNaming() : undefined;
         const autonaming = canRunProviders() ? pulumi.runtime.getConfig(AUTONAMING_SETTING) : undefined;
         const props = {
             ...outputPlaceholders,
@@ -87,7 +84,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(!pulumi.runtime.isDryRun() && { [DEPLOYING_INPUT]: true }),
             ...(canRunProviders() && { [STACK_INPUT]: announceStack() }),
             ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
-            ...(part && { [PART_INPUT]: part }),
+            ...(naming && { [NAMING_INPUT]: JSON.stringify(naming) }),
             ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
             ...(canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args) }),
         };

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { PACKAGE, parseUrn } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/exported-state";
-import { fromEngine } from "../../engine/serve";
+import { fromEngine } from "../../engine/unknown-sentinels";
 import { exportStack } from "../../engine/stack-export";
 import { filterByToken, findOwner } from "../../engine/stored-resources";
 import { PortcullisError } from "../../shared/errors";

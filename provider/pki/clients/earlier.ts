@@ -1,6 +1,7 @@
 /** Tracks the certificates that one ClientCertificate has replaced, and announces the hand-over of a new one. */
 import { LINE_WIDTH } from "../../shared/access/table";
 import { wrapText } from "../../shared/text/wrap";
+import { nameArgument } from "../../shared/text/naming";
 import { shortenSerial } from "../valid-certificates";
 import {
     applyConfirmations,
@@ -48,7 +49,7 @@ export function updateEarlierPems(before: StoredHistory, after: StoredHistory, n
 
 /** @param serialNumber "" in a preview */
 export function formatConfirmation(serialNumber: string): string {
-    return `add ${serialNumber === "" ? "its serial number" : `"${shortenSerial(serialNumber)}"`} to \`inUse\``;
+    return `add ${serialNumber === "" ? "its serial number" : `"${shortenSerial(serialNumber)}"`} to ${nameArgument("inUse")}`;
 }
 
 /** Stands for the certificate that a previewed update will issue. */

@@ -13,7 +13,7 @@ import { TIERS } from "../offline/tiers";
 import { chainHistorySchema, type ChainHistory } from "../replaced-chains";
 import {
     CRL_RENEWAL,
-    ROOT_LIST_REMOVAL,
+    formatRootListRemoval,
     summarizeTrust,
     trustRecordSchema,
     type AddressedList,
@@ -25,6 +25,7 @@ import { tryParseCertificate } from "../x509/parsed-certificate";
 import { findCertificateBlocks } from "../x509/pem";
 import { isSignedBy } from "../x509/revocation-list";
 import { locatePage } from "../../shared/manual";
+import { nameArgument, withNaming } from "../../shared/text/naming";
 import { findHandover, findRootHandover } from "./handover";
 import {
     hasSameKey,
@@ -39,7 +40,7 @@ import {
     formatKeyEnding,
     formatRootDrop,
     formatRootHandoverStep,
-    ROOT_MOVE,
+    formatRootMove,
 } from "./steps";
 
 /** In DevelopmentVault and OfflineAuthority's development mode, @pulumi/tls issues the certificates. */
@@ -47,8 +48,6 @@ const DEVELOPMENT_STEPS = {
     renewal: "Run `pulumi up --refresh` in its last 30 days.",
     afterExpiry: "Run `pulumi up --refresh`.",
 };
-const LIST_AFTER_EXPIRY =
-    "Sign the next CRL with `portcullis sign crl --ca CA --key KEY --out CRL`, and run `pulumi up`. If its CA has expired too, renew that first; if it was replaced, remove the CRL from `revocation.lists`.";
 
 type Signed = ParsedResource<ChainHistory>;
 
@@ -74,9 +73,9 @@ export function readSignedExpiries(
     return [
         ...unrecorded.map((item) => ({
             owner: item.owner,
-            expiries: describeCurrent(item.state, trustByOwner.get(item.owner.id)).map((expiry) =>
-                isDevelopment(item) ? { ...expiry, ...DEVELOPMENT_STEPS } : expiry,
-            ),
+            expiries: withNaming(item.owner.naming, () =>
+                describeCurrent(item.state, trustByOwner.get(item.owner.id)),
+            ).map((expiry) => (isDevelopment(item) ? { ...expiry, ...DEVELOPMENT_STEPS } : expiry)),
         })),
         ...offline
             .filter(({ owner }) => owner.type === "OfflineAuthority")
@@ -84,10 +83,10 @@ export function readSignedExpiries(
                 const inUse = trustByOwner.get(owner.id)?.latest?.inUse ?? [];
                 return {
                     owner,
-                    expiries: [
+                    expiries: withNaming(owner.naming, () => [
                         ...describeHandover(state, inUse, records),
                         ...describeRootHandover(state, inUse),
-                    ],
+                    ]),
                 };
             }),
         ...describeReplaced(offline, [...trustByOwner.values()], known),
@@ -113,7 +112,10 @@ function readTrust(resources: readonly StoredResource[], known: readonly KnownCe
             try {
                 const trust = summarizeTrust(own);
                 trustByOwner.set(owner.id, trust);
-                return { owner, expiries: trust.lists.map((list) => describeList(list, trust, known)) };
+                const expiries = withNaming(owner.naming, () =>
+                    trust.lists.map((list) => describeList(list, trust, known)),
+                );
+                return { owner, expiries };
             } catch (error) {
                 if (error instanceof PortcullisError) return toUnreadPart(resource, false);
                 throw error;
@@ -132,13 +134,13 @@ function describeList(
     const signers = known.filter(({ certificate }) => isSignedBy(list, certificate));
     const signingRoots = roots.filter((root) => isSignedBy(list, root));
     const isOfOtherRoot = signingRoots.length > 0 && !signers.some(({ isCurrent }) => isCurrent);
-    const rootNote = isOfOtherRoot ? ` ${ROOT_LIST_REMOVAL}` : "";
+    const rootNote = isOfOtherRoot ? ` ${formatRootListRemoval()}` : "";
     const isNeeded =
         signingRoots.some((root) => root.notAfter > list.nextUpdate) ||
         signers.some(({ isCurrent, inUseUntil }) => isCurrent || inUseUntil > shared.at);
-    if (isNeeded) return { ...shared, renewal: CRL_RENEWAL, afterExpiry: LIST_AFTER_EXPIRY + rootNote };
-    const renewal =
-        "Remove it from `revocation.lists` once no certificate in use chains to its CA, which was replaced. If another stack needs it for longer, sign the next CRL.";
+    const afterExpiry = `Sign the next CRL with \`portcullis sign crl --ca CA --key KEY --out CRL\`, and run \`pulumi up\`. If its CA has expired too, renew that first; if it was replaced, remove the CRL from ${nameArgument("revocation.lists")}.`;
+    if (isNeeded) return { ...shared, renewal: CRL_RENEWAL, afterExpiry: afterExpiry + rootNote };
+    const renewal = `Remove it from ${nameArgument("revocation.lists")} once no certificate in use chains to its CA, which was replaced. If another stack needs it for longer, sign the next CRL.`;
     return { ...shared, kind: "replaced", renewal: renewal + rootNote };
 }
 
@@ -160,7 +162,7 @@ function describeCurrent({ certificates }: ChainHistory, trust: TrustSummary | u
                 return {
                     ...shared,
                     what: `the CA ${formatCertificate(certificate)} in the ${tier}'s chain`,
-                    renewal: `Have its owner renew it for the same key, replace it in \`signed.${tier}\`, and run \`pulumi up\`.`,
+                    renewal: `Have its owner renew it for the same key, replace it in ${nameArgument(`signed.${tier}`)}, and run \`pulumi up\`.`,
                 };
             const hasNextRoot =
                 tier === "root" &&
@@ -169,7 +171,7 @@ function describeCurrent({ certificates }: ChainHistory, trust: TrustSummary | u
             return {
                 ...shared,
                 what: `the ${tier}'s certificate`,
-                ...describeRenewal(tier, chain, hasNextRoot ? ROOT_MOVE : undefined),
+                ...describeRenewal(tier, chain, hasNextRoot ? formatRootMove() : undefined),
             };
         }),
     );
@@ -233,8 +235,9 @@ function describeReplaced(
             ) ?? {};
         if (item.isCurrent || owner === undefined) return [];
         const isSettled = trust.every(({ isFinished }) => isFinished);
-        const text =
-            item.tier === "root" ? describeFormerRoot(item, view, isSettled) : describeEarlier(item, view);
+        const text = withNaming(owner.naming, () =>
+            item.tier === "root" ? describeFormerRoot(item, view, isSettled) : describeEarlier(item, view),
+        );
         if (text === undefined) return [];
         return {
             owner,

@@ -7,6 +7,7 @@ import { formatTime } from "../x509/chain";
 import { formatCertificate, isSelfSigned } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 import { locatePage } from "../../shared/manual";
+import { chooseWording, nameArgument, nameOutput } from "../../shared/text/naming";
 import {
     hasSameKey,
     isListed,
@@ -19,7 +20,6 @@ export type Steps = Required<Pick<Expiry, "renewal" | "afterExpiry">>;
 
 const ROOT_GUIDE = `"A new root" in ${locatePage("docs/operate/pki.md")}`;
 const NEW_ROOT = "Create a new root (`portcullis sign root`)";
-const ROOT_LIST = "with `revocation`, also add its CRL";
 const NODES_DELAY =
     "If that run cannot reach Vault, repeat it after ten minutes, when the nodes have the new chain.";
 
@@ -27,28 +27,37 @@ const NODES_DELAY =
 const MIN_GAIN_MS = 90 * 86_400_000;
 
 function formatSigning(tier: Exclude<Tier, "root">, signer: string): string {
-    const output = tier === "issuer" ? "request" : `requests.${tier}`;
-    return `the output \`${output}\` with ${signer} (\`portcullis sign csr --tier ${tier}\`)`;
+    const output = tier === "issuer" ? nameOutput("request") : `\`requests.${tier}\``;
+    return `the output ${output} with ${signer} (\`portcullis sign csr --tier ${tier}\`)`;
 }
 
-export const ROOT_MOVE = `Install the output \`roots\` on every client. Then sign ${formatSigning("intermediate", "the new root")}, replace \`signed.root\` and \`signed.intermediate\`, also in VaultPki, put the old root in \`trustedRoots\`, and run \`pulumi up\` (step 2 of ${ROOT_GUIDE}).`;
+/** A ProductionVault passes its files on to its issuer itself. */
+function mentionIssuer(): string {
+    return chooseWording(", also in VaultPki", "");
+}
 
-const INTERMEDIATE_RENEWAL = `Sign ${formatSigning("intermediate", "the root")}, replace \`signed.intermediate\`, also in VaultPki, and run \`pulumi up\`.`;
-const SERVER_RENEWAL = `Sign ${formatSigning("server", "the intermediate")}, replace \`signed.server\`, and run \`pulumi up\`.`;
-const ISSUER_SIGNING = `Sign ${formatSigning("issuer", "the intermediate")}, replace \`signed.issuer\`, and run \`pulumi up\`.`;
+export function formatRootMove(): string {
+    return `Install the output ${nameOutput("roots")} on every client. Then sign ${formatSigning("intermediate", "the new root")}, replace ${nameArgument("signed.root")} and ${nameArgument("signed.intermediate")}${mentionIssuer()}, put the old root in ${nameArgument("trustedRoots")}, and run \`pulumi up\` (step 2 of ${ROOT_GUIDE}).`;
+}
 
-const STEPS: Readonly<Record<Tier, Steps>> = {
-    root: {
-        renewal: `${NEW_ROOT}, add it to \`trustedRoots\` (${ROOT_LIST}), and run \`pulumi up\` (step 1 of ${ROOT_GUIDE}).`,
-        afterExpiry: `${NEW_ROOT}, or take the next one from \`trustedRoots\`, and set it as \`signed.root\`, also in VaultPki (${ROOT_LIST}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the new root on every client. ${NODES_DELAY}`,
-    },
-    intermediate: {
-        renewal: INTERMEDIATE_RENEWAL,
-        afterExpiry: `${INTERMEDIATE_RENEWAL} Renew an expired server certificate in the same run. ${NODES_DELAY}`,
-    },
-    issuer: { renewal: ISSUER_SIGNING, afterExpiry: ISSUER_SIGNING },
-    server: { renewal: SERVER_RENEWAL, afterExpiry: `${SERVER_RENEWAL} ${NODES_DELAY}` },
-};
+function describeTierSteps(tier: Tier): Steps {
+    if (tier === "root") {
+        const rootList = `with ${nameArgument("revocation")}, also add its CRL`;
+        return {
+            renewal: `${NEW_ROOT}, add it to ${nameArgument("trustedRoots")} (${rootList}), and run \`pulumi up\` (step 1 of ${ROOT_GUIDE}).`,
+            afterExpiry: `${NEW_ROOT}, or take the next one from ${nameArgument("trustedRoots")}, and ${chooseWording("set", "save")} it as ${nameArgument("signed.root")}${mentionIssuer()} (${rootList}, in place of the old root's). Sign the intermediate, and then the server and the issuer, again. Deploy them in one \`pulumi up\`, and install the new root on every client. ${NODES_DELAY}`,
+        };
+    }
+    const [signer, alsoThere] =
+        tier === "intermediate" ? ["the root", mentionIssuer()] : ["the intermediate", ""];
+    const renewal = `Sign ${formatSigning(tier, signer)}, replace ${nameArgument(`signed.${tier}`)}${alsoThere}, and run \`pulumi up\`.`;
+    const lateSteps = {
+        intermediate: ` Renew an expired server certificate in the same run. ${NODES_DELAY}`,
+        issuer: "",
+        server: ` ${NODES_DELAY}`,
+    };
+    return { renewal, afterExpiry: renewal + lateSteps[tier] };
+}
 
 /**
  * Returns the steps for the first certificate of a chain. No certificate outlives its issuer, so they begin with the
@@ -58,34 +67,34 @@ const STEPS: Readonly<Record<Tier, Steps>> = {
 export function describeRenewal(
     tier: Tier,
     [certificate, ...above]: readonly ParsedCertificate[],
-    ownRenewal = STEPS[tier].renewal,
+    ownRenewal = describeTierSteps(tier).renewal,
 ): Steps {
-    const { afterExpiry } = STEPS[tier];
+    const { afterExpiry } = describeTierSteps(tier);
     const limit = (certificate?.notAfter.getTime() ?? 0) + MIN_GAIN_MS;
     const ending = above.findLast(({ notAfter }) => notAfter.getTime() < limit);
     if (ending === undefined) return { renewal: ownRenewal, afterExpiry };
     const end = `which ends on ${formatTime(ending.notAfter)}`;
     const first = isSelfSigned(ending)
         ? `Replace the root first, ${end}: follow ${ROOT_GUIDE}.`
-        : `Renew the intermediate first, ${end}: have its request signed again, and replace \`signed.intermediate\` in each component.`;
+        : `Renew the intermediate first, ${end}: have its request signed again, and replace ${nameArgument("signed.intermediate")}${chooseWording(" in each component", "")}.`;
     const ifRootExpired = isSelfSigned(ending) ? "If the root has expired, take its step instead. " : "";
     return { renewal: `${first} ${ownRenewal}`, afterExpiry: `${ifRootExpired}${first} ${afterExpiry}` };
 }
 
 export function formatIssuerRenewal(nextGeneration: number): string {
-    return `Set \`generation: ${nextGeneration}\` and run \`pulumi up\`. ${ISSUER_SIGNING}`;
+    return `Set ${nameArgument("generation", String(nextGeneration))} and run \`pulumi up\`. ${describeTierSteps("issuer").renewal}`;
 }
 
 export function formatHandoverStep(serialNumber: string): string {
-    return `Give the output \`tls\` to every server that presents it. Then add "${shortenSerial(serialNumber)}" to \`inUse\`, and run \`pulumi up\`.`;
+    return `Give the output \`tls\` to every server that presents it. Then add "${shortenSerial(serialNumber)}" to ${nameArgument("inUse")}, and run \`pulumi up\`.`;
 }
 
 export function formatRootHandoverStep(fingerprint: string): string {
-    return `Install the output \`roots\` on every client. Then add "${shortenSerial(fingerprint)}" to \`inUse\`, and run \`pulumi up\`.`;
+    return `Install the output ${nameOutput("roots")} on every client. Then add "${shortenSerial(fingerprint)}" to ${nameArgument("inUse")}, and run \`pulumi up\`.`;
 }
 
 export function formatRootDrop(inUseUntil: string): string {
-    return `Wait until ${formatTime(new Date(inUseUntil))}, and until every server has the new chain. Then remove the old root from \`trustedRoots\`, and its CRL from \`revocation.lists\`, run \`pulumi up\`, and remove the old root from every client (step 3 of ${ROOT_GUIDE}).`;
+    return `Wait until ${formatTime(new Date(inUseUntil))}, and until every server has the new chain. Then remove the old root from ${nameArgument("trustedRoots")}, and its CRL from ${nameArgument("revocation.lists")}, run \`pulumi up\`, and remove the old root from every client (step 3 of ${ROOT_GUIDE}).`;
 }
 
 /** Returns one command for each authority that has signed some of the certificates. */
@@ -119,7 +128,7 @@ export function formatKeyEnding({ certificate, tier }: KnownCertificate, view: T
         tier === "server"
             ? "once no server uses it"
             : `after ${formatTime(new Date(Math.max(...lastUse)))}, when nothing depends on it`;
-    const revoke = `Revoke it ${wait}: run ${formatRevokeCommands(unrevoked, view)}, put the CRL in \`revocation.lists\` of OfflineAuthority, and run \`pulumi up\`.`;
+    const revoke = `Revoke it ${wait}: run ${formatRevokeCommands(unrevoked, view)}, put the CRL in ${nameArgument("revocation.lists")}${chooseWording(" of OfflineAuthority", "")}, and run \`pulumi up\`.`;
     if (ofKey.every((other) => readListAddresses(other.certificate).length > 0))
         return `${revoke} Only clients that check revocation then refuse it, so also follow "Give Vault the CRLs" in ${locatePage("docs/emergency/leaked.md")}.`;
     const otherClients = `Its certificate has no CRL URL, so other clients accept the key until you move to ${tier === "intermediate" ? "a new root" : "a new root and a new intermediate key"}.`;

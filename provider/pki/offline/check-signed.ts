@@ -1,5 +1,5 @@
 /** Validates offline-signed certificates against their CSRs, their tiers (roles in the PKI) and each other. */
-import { invalidInput, PortcullisError } from "../../shared/errors";
+import { getBareProblem, invalidInput, PortcullisError } from "../../shared/errors";
 import { formatTime } from "../x509/chain";
 import { isMalformedDerError } from "../x509/der";
 import { decodeCertificates } from "../x509/file-formats";
@@ -178,14 +178,9 @@ function listEntriesAbove(entry: ParsedEntry, entries: readonly ParsedEntry[]): 
 export function throwIfProblems({ problems }: Pick<SignedCheckResult, "problems">): void {
     const [first, ...rest] = problems;
     if (first === undefined) return;
-    if (rest.length === 0) throw invalidInput(first.property, first.problem, first.remedy);
-    const messages = problems.map(({ property, problem }) => `${property}: ${problem}`);
-    throw new PortcullisError({
-        code: "InvalidInput",
-        property: first.property,
-        problem: messages.join(" "),
-        remedy: [...new Set(problems.map(({ remedy }) => remedy))].join(" "),
-    });
+    const others = rest.map(({ property, problem }) => `${property}: ${problem}`);
+    const remedies = new Set(problems.map(({ remedy }) => remedy));
+    throw invalidInput(first.property, [first.problem, ...others].join(" "), [...remedies].join(" "));
 }
 
 type CheckOutcome<T> = { readonly value: T } | { readonly finding: SignedFinding };
@@ -196,8 +191,7 @@ function tryCheck<T>(property: string, tier: Tier, check: () => T): CheckOutcome
         return { value: check() };
     } catch (error) {
         if (error instanceof PortcullisError) {
-            // A finding has the property in a separate field, so remove that prefix from the message.
-            const problem = error.problem.replace(`${property}: `, "");
+            const problem = getBareProblem(error);
             return { finding: { tier, property, problem, remedy: error.remedy } };
         }
         if (!isMalformedDerError(error)) throw error;

@@ -13,6 +13,7 @@ import { formatItems, formatNames, toRow } from "./text";
 import { formatDiff } from "./result";
 import { listRows } from "./rows";
 import { createCoverageCheck } from "./coverage";
+import { nameArgument } from "../text/naming";
 
 export interface Lockout {
     readonly change: GateChange;
@@ -88,7 +89,7 @@ export function lockoutError({
             ? []
             : [
                   ...wrapText(
-                      `\`protect\` lists ${formatItems(unmatched)}, which would have no access.`,
+                      `${nameArgument("protect")} lists ${formatItems(unmatched)}, which would have no access.`,
                       LINE_WIDTH,
                   ),
                   ...formatField(
@@ -108,8 +109,10 @@ export function lockoutError({
         ({ isTotal, replaced, deployers }) => isTotal || replaced.length + deployers.length > 0,
     );
     const overrides = [
-        ...(toUnprotect.length === 0 ? [] : [`leave ${formatItems(toUnprotect)} out of \`protect\``]),
-        ...(needsToken || removals.length > 0 ? [`set \`allowLockout: "${token}"\``] : []),
+        ...(toUnprotect.length === 0
+            ? []
+            : [`leave ${formatItems(toUnprotect)} out of ${nameArgument("protect")}`]),
+        ...(needsToken || removals.length > 0 ? [`set ${nameArgument("allowLockout", `"${token}"`)}`] : []),
     ];
     const remedy = [
         ...formatField("To fix it:", fixes),

@@ -3,6 +3,7 @@ import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import type { Warning } from "./result";
 import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL, LINE_WIDTH } from "./table";
+import { nameArgument } from "../text/naming";
 
 export interface Removal {
     /**
@@ -41,7 +42,7 @@ export function formatRefusedRemovals(removals: readonly Removal[], outcome: str
 export function formatConfirmedRemovals(removals: readonly Removal[]): readonly Warning[] {
     return ["adoption", "protection", "swap"].flatMap((kind): Warning[] => {
         const lines = formatRemovals(removals, kind);
-        const heading = `${kind === "swap" ? CONFIRMED_LOCKOUT : CONFIRMED_REMOVAL}. Remove \`allowLockout\` after this deployment.`;
+        const heading = `${kind === "swap" ? CONFIRMED_LOCKOUT : CONFIRMED_REMOVAL}. Remove ${nameArgument("allowLockout")} after this deployment.`;
         const text = [heading, ...lines].join("\n");
         return lines.length === 0
             ? []

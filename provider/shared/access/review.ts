@@ -23,6 +23,7 @@ import { toCaller, toRule } from "./entry-rights";
 import { isRange } from "../ranges";
 import type { AccessResult, Warning } from "./result";
 import { CONFIRMED_LOCKOUT } from "./table";
+import { nameArgument } from "../text/naming";
 
 export interface ReviewRequest {
     /** The gates of the last finished deployment. Empty if there was none. */
@@ -97,12 +98,12 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
         const result = describeGateChange(gateChange, listValidEntries(uncertain, now));
         // `protect` only matters where something changes.
         if (change.hasUnknownItem !== true || result.unknown === undefined) return result;
-        return { ...result, unknown: [...result.unknown, "an item of `protect`"] };
+        return { ...result, unknown: [...result.unknown, `an item of ${nameArgument("protect")}`] };
     });
     const warnings = [
         ...decisions.flatMap((decision) => decision.warnings),
         ...formatConfirmedRemovals(confirmed),
-        ...(isTokenUnused ? [{ text: UNUSED_TOKEN_WARNING }] : []),
+        ...(isTokenUnused ? [{ text: describeUnusedToken() }] : []),
     ];
     return {
         results: [...tables, { warnings }],
@@ -135,7 +136,9 @@ function refuseUndecided(
     const lockout = decisions.find(({ undecided }) => undecided)?.undecided;
     if (lockout) return undecidedError(formatVictims(lockout), lockout.change.gate);
     const gate = deployed.find((each) => hasUnknownItem && takesAway([each], planned));
-    return gate && undecidedError("somebody", { ...gate, unknown: ["an item of `protect`"] });
+    return (
+        gate && undecidedError("somebody", { ...gate, unknown: [`an item of ${nameArgument("protect")}`] })
+    );
 }
 
 export function passesUnconfirmed(change: ReviewRequest): boolean {
@@ -144,7 +147,9 @@ export function passesUnconfirmed(change: ReviewRequest): boolean {
 }
 
 /** A leftover value would confirm the same loss again, once that access has come back. */
-const UNUSED_TOKEN_WARNING = "`allowLockout` is set, but confirms no lock-out in this change. Remove it.";
+function describeUnusedToken(): string {
+    return `${nameArgument("allowLockout")} is set, but confirms no lock-out in this change. Remove it.`;
+}
 
 interface GateDecision {
     readonly change: GateChange;
@@ -244,7 +249,7 @@ function formatConfirmation(lockout: Lockout): Warning {
     const who = formatVictims({ ...lockout, removed: [] });
     return {
         kind: "confirmedLockout",
-        text: `${CONFIRMED_LOCKOUT}: this change removes the current access to ${gate.title} for ${who}. Remove \`allowLockout\` after this deployment.`,
+        text: `${CONFIRMED_LOCKOUT}: this change removes the current access to ${gate.title} for ${who}. Remove ${nameArgument("allowLockout")} after this deployment.`,
     };
 }
 

@@ -6,6 +6,7 @@ import { formatHow, listUnknown, type Entry } from "./gate";
 import type { AccessResult } from "./result";
 import { identifyCaller, listRows } from "./rows";
 import { formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
+import { nameArgument } from "../text/naming";
 
 /** @param unsettled the entries that an unfinished deployment may have left */
 export function describeGateChange(change: GateChange, unsettled: readonly Entry[] = []): AccessResult {
@@ -55,7 +56,7 @@ export function formatItems(items: readonly string[]): string {
 export function formatUnprotectedWarning(items: readonly string[], title: string): readonly string[] {
     if (items.length === 0) return [];
     return [
-        `This change takes ${formatItems(items)} out of \`protect\`, and also removes or reduces their access to ${title}. Check that you mean both.`,
+        `This change takes ${formatItems(items)} out of ${nameArgument("protect")}, and also removes or reduces their access to ${title}. Check that you mean both.`,
     ];
 }
 

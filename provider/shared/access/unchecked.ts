@@ -5,6 +5,7 @@ import { joinNames } from "../text/join-names";
 import type { AccessEntry } from "./table";
 import { formatItems } from "./text";
 import { matchesAny } from "./patterns";
+import { nameArgument } from "../text/naming";
 
 export const settingSchema = z.object({
     /** A higher number allows more, and so does a longer list. */
@@ -40,7 +41,7 @@ export interface SettingChange extends PlannedSetting {
 export function listGains({ argument, gain, last, setting }: SettingChange): readonly AccessEntry[] {
     if (setting === undefined || gain === undefined) return [];
     const [before, after] = [last.value, setting.value];
-    const who = `\`${argument}\``;
+    const who = nameArgument(argument);
     if ("lifted" in gain) {
         if (before === "" || includesValue(after, before)) return [];
         return [{ who, how: `${formatChange(last, setting, after, "drops")}, so ${gain.lifted}` }];

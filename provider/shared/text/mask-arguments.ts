@@ -23,13 +23,11 @@ export function maskArguments(text: string, secrets: Iterable<string>): string {
 }
 
 /** Masks every string in a value, at any depth. */
-export function maskStrings(value: unknown, secrets: Iterable<string>, reword: Reword = String): unknown {
-    if (typeof value === "string") return reword(maskArguments(value, secrets));
-    if (Array.isArray(value)) return value.map((item) => maskStrings(item, secrets, reword));
+export function maskStrings(value: unknown, secrets: Iterable<string>): unknown {
+    if (typeof value === "string") return maskArguments(value, secrets);
+    if (Array.isArray(value)) return value.map((item) => maskStrings(item, secrets));
     if (!isPlainObject(value)) return value;
-    return Object.fromEntries(
-        Object.entries(value).map(([key, item]) => [key, maskStrings(item, secrets, reword)]),
-    );
+    return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, maskStrings(item, secrets)]));
 }
 
 export function listStrings(value: unknown): readonly string[] {
@@ -37,15 +35,12 @@ export function listStrings(value: unknown): readonly string[] {
     return typeof value === "object" && value !== null ? Object.values(value).flatMap(listStrings) : [];
 }
 
-/** Edits a text once its secrets are masked. */
-type Reword = (text: string) => string;
-
 /** Masks an error in place, so that it keeps its class. */
-export function maskError(error: unknown, secrets: Iterable<string>, reword?: Reword): unknown {
+export function maskError(error: unknown, secrets: Iterable<string>): unknown {
     if (!(error instanceof Error)) return error;
     for (const key of ["stack", "message", "problem", "remedy", "reasons", "failures"]) {
         const original: unknown = Reflect.get(error, key);
-        const masked = maskStrings(original, secrets, reword);
+        const masked = maskStrings(original, secrets);
         // A PortcullisError ignores assignments to its message, and must go on doing so.
         if (!isDeepStrictEqual(masked, original))
             Object.defineProperty(error, key, {

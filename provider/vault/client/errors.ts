@@ -3,6 +3,7 @@ import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { explainFailure, type ClientReason } from "../../shared/https/explain";
 import { TransportFailure, type TransportReason } from "../../shared/https/failure";
 import { locatePage } from "../../shared/manual";
+import { chooseWording } from "../../shared/text/naming";
 
 abstract class VaultCallError extends PortcullisError {
     /** The method and path, for example "PUT sys/init". */
@@ -140,7 +141,12 @@ function describeReason(reason: ClientReason, host: string): string {
 function getUnreachableRemedy(reason: ClientReason): string {
     switch (reason) {
         case "untrustedServer":
-            return "Set `caCertificatePem` to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from `address`, set `serverName` to the certificate's name. Verification cannot be disabled.";
+            return (
+                chooseWording(
+                    "Set `caCertificatePem` to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from `address`, set `serverName` to the certificate's name.",
+                    "Check that `address` or `serverName` leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.",
+                ) + " Verification cannot be disabled."
+            );
         case "clientCertificateRefused":
             return "Check the files in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY.";
         case "unknownHost":

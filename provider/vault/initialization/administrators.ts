@@ -7,6 +7,7 @@ import { pemSchema } from "../../pki/fields";
 import { parseCertificate, type ParsedCertificate, PURPOSE } from "../../pki/x509/parsed-certificate";
 import { joinNames } from "../../shared/text/join-names";
 import { locatePage } from "../../shared/manual";
+import { chooseWording } from "../../shared/text/naming";
 import { ADMINISTRATOR_POLICY, TOKEN_SECONDS } from "./policies";
 import { isSameCertificate } from "../../pki/x509/issuance";
 import { validatePath, validateChain, describeFault } from "../../pki/chains/validate";
@@ -172,7 +173,7 @@ export function buildExpiryWarning(administrators: readonly Administrator[], now
     });
     if (lines.length === 0) return undefined;
     return [
-        "Administrator certificates that must be renewed. Declare each new one in addition to the old one, as <name>-next, and run `pulumi up` while the old one still works:",
+        `Administrator certificates that must be renewed. Declare each new one ${chooseWording("in addition to the old one, as <name>-next", `in a file ${NEXT_FILE}`)}, and run \`pulumi up\` while the old one still works:`,
         ...lines,
     ].join("\n");
 }
@@ -245,6 +246,8 @@ export function administratorLockoutError(
 
 /** The administrator `<name>-next` holds the next certificate of `<name>`, and counts as `<name>` in `protect`. */
 export const NEXT_SUFFIX = "-next";
+/** Where a ProductionVault looks for that certificate. */
+export const NEXT_FILE = `beside its \`certificateFile\`, with ${NEXT_SUFFIX} before the extension`;
 
 /** Returns the step that retires an administrator's credential, or undefined if it has no successor. */
 export function formatHandover(
@@ -264,8 +267,14 @@ export function formatHandover(
             : `Have ${joinNames(successor.commonNames)} sign in with certificates from the CA of "${successor.name}"`;
     // The plain name stays, because clients such as the Vault provider name its role.
     const edit = isNext
-        ? `remove "${name}" from \`administrators\``
-        : `remove "${name}" from \`administrators\`, rename "${successor.name}" to "${name}"`;
+        ? chooseWording(
+              `remove "${name}" from \`administrators\``,
+              `delete the file or the entry that declares "${name}"`,
+          )
+        : chooseWording(
+              `remove "${name}" from \`administrators\`, rename "${successor.name}" to "${name}"`,
+              `move the file with ${NEXT_SUFFIX} in its name over the \`certificateFile\` of "${name}" (if the program declares "${successor.name}", merge that entry into "${name}")`,
+          );
     return `${delivery}. If Pulumi uses the old certificate, switch it too. Then ${edit}, and run \`pulumi up\`. Until then, the old certificate still works.`;
 }
 

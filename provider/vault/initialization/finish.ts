@@ -3,6 +3,7 @@
  * Progress is saved in the "record", a KV entry in the cluster that names its owner and any root token still to revoke.
  */
 import { PortcullisError } from "../../shared/errors";
+import { nameArgument } from "../../shared/text/naming";
 import {
     findAdministratorsToRemove,
     administratorLockoutError,
@@ -166,7 +167,7 @@ async function warnAboutUndeclaredRoles(session: Session, { inputs, warn }: Fini
     const roles = await listUndeclaredRoles(session, inputs.administrators);
     if (roles.length === 0) return;
     warn?.(
-        `With \`adopt: true\`, roles that the program does not declare keep their access and their tokens: ${roles.join(", ")}. To remove them, remove \`adopt\`, run \`pulumi up\`, and then \`pulumi up --refresh\`.`,
+        `With ${nameArgument("adopt", "true")}, roles that the program does not declare keep their access and their tokens: ${roles.join(", ")}. To remove them, remove ${nameArgument("adopt")}, run \`pulumi up\`, and then \`pulumi up --refresh\`.`,
     );
 }
 
@@ -235,7 +236,7 @@ async function assertOwnedOrAdopted(
         code: "AmbiguousMatch",
         property: "adopt",
         problem: `The cluster at ${inputs.address} is already initialised, ${initialisedBy}. This resource's \`owner\` is "${inputs.owner}". Nothing was changed.`,
-        remedy: "Correct `address`, or set `adopt: true` to take the cluster over as it is: its policies, administrators and autopilot settings become those of the program.",
+        remedy: `Correct \`address\`, or set ${nameArgument("adopt", "true")} to take the cluster over as it is: its policies, administrators and autopilot settings become those of the program.`,
     });
 }
 

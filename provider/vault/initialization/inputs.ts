@@ -5,6 +5,7 @@ import { isKnown } from "../../engine/inputs";
 import { PortcullisError } from "../../shared/errors";
 import { pemSchema } from "../../pki/fields";
 import { isRegion } from "../../shared/region";
+import { nameArgument, nameProperty } from "../../shared/text/naming";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
 import {
     administratorSchema,
@@ -185,14 +186,18 @@ function validateAdministrators({ administrators }: Planned): readonly CheckFail
 
 function validateShareDelivery({ pgpKeys, secretsManager, development }: Planned): readonly CheckFailure[] {
     if (pgpKeys === undefined && secretsManager === undefined && development === undefined) {
-        const reason =
-            "The recovery shares cannot be delivered to their holders. Set `pgpKeys`, with one public key per share, or `secretsManager`.";
+        const reason = `The recovery shares cannot be delivered to their holders. Set ${nameArgument("pgpKeys")}, with one public key per share, or ${nameArgument("secretsManager")}.`;
         return [{ property: "pgpKeys", reason }];
     }
     if (pgpKeys === undefined || secretsManager === undefined) return [];
     // Both inputs seem to be set, but a value that is not known yet may still resolve to undefined.
     if (pgpKeys === UNKNOWN || secretsManager === UNKNOWN) return [];
-    return [{ property: "secretsManager", reason: "Cannot be combined with pgpKeys. Remove one of them." }];
+    return [
+        {
+            property: "secretsManager",
+            reason: `Cannot be combined with ${nameProperty("pgpKeys")}. Remove one of them.`,
+        },
+    ];
 }
 
 function validateShares(inputs: Planned): readonly CheckFailure[] {
@@ -253,18 +258,19 @@ function validateShareChange(inputs: Planned, lastInputs: unknown): readonly Che
     if (!isDevelopment && (inputs.pgpKeys !== undefined || previous.pgpKeys !== undefined)) return [];
     const reason = isDevelopment
         ? "A development server keeps no recovery shares, so they cannot change, and `development` cannot be added or removed. Restore the previous value."
-        : `${PGP_KEYS_NEEDED.problem} ${PGP_KEYS_NEEDED.remedy}`;
+        : `${PGP_KEYS_NEEDED} ${formatPgpKeysRemedy()}`;
     return RECOVERY_INPUTS.filter((property) => {
         const value: unknown = inputs[property];
         return isKnown(value) && !isSameJson(value, previous[property]);
     }).map((property) => ({ property, reason }));
 }
 
-export const PGP_KEYS_NEEDED = {
-    problem:
-        "This change replaces the recovery shares. New shares cannot go to Secrets Manager, because one holder would receive all of them unencrypted.",
-    remedy: "Restore the previous value, or set `pgpKeys` in place of `secretsManager`.",
-};
+export const PGP_KEYS_NEEDED =
+    "This change replaces the recovery shares. New shares cannot go to Secrets Manager, because one holder would receive all of them unencrypted.";
+
+export function formatPgpKeysRemedy(): string {
+    return `Restore the previous value, or set ${nameArgument("pgpKeys")} in place of ${nameArgument("secretsManager")}.`;
+}
 
 function isHttpsOrigin(text: string): boolean {
     if (!URL.canParse(text)) return false;

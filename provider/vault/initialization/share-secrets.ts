@@ -3,6 +3,7 @@ import type { SecretsManagerClient } from "@aws-sdk/client-secrets-manager";
 import { PortcullisError } from "../../shared/errors";
 import { awsClientSettings, explainAwsFailure } from "../../shared/https/aws-client";
 import { redactSecrets } from "../../shared/text/redaction";
+import { nameArgument } from "../../shared/text/naming";
 
 export interface SecretsManagerLocation {
     /** The secrets are `<prefix>-1`, `<prefix>-2` and so on. */
@@ -169,7 +170,7 @@ async function callAws<T>(
             code: "ServiceError",
             property: "secretsManager",
             problem: `AWS Secrets Manager refused ${operation} for "${name}" (${redactSecrets(reason, secrets, "[secret]").slice(0, 400)}).`,
-            remedy: "Allow the AWS identity of this deployment CreateSecret, DescribeSecret, PutSecretValue and TagResource on these secrets, and check `secretsManager`.",
+            remedy: `Allow the AWS identity of this deployment CreateSecret, DescribeSecret, PutSecretValue and TagResource on these secrets, and check ${nameArgument("secretsManager")}.`,
             cause: error,
         });
     }

@@ -1,5 +1,6 @@
 /** Checks whether EC2 instance types suit a Vault node and its machine image, judging only by the types' names. */
 import type { CheckFailure } from "../../engine/resource";
+import { nameProperty } from "../../shared/text/naming";
 
 /** Matches AWS Graviton families: a1, and those with a `g` after the generation, such as m7g, c6gn and t4g. */
 const ARM_FAMILY = /^(?:a1|[a-z]+\d+g[a-z]*)\./;
@@ -36,7 +37,9 @@ export function listInstanceTypeWarnings(
     types: readonly string[],
 ): readonly string[] {
     const warnAbout = (affectedTypes: readonly string[], reason: string): readonly string[] =>
-        affectedTypes.length === 0 ? [] : [`instanceTypes: ${affectedTypes.join(", ")}: ${reason}`];
+        affectedTypes.length === 0
+            ? []
+            : [`${nameProperty("instanceTypes")}: ${affectedTypes.join(", ")}: ${reason}`];
     return [
         ...warnAbout(
             findIncompatibleTypes(imageArchitecture, types),

@@ -5,6 +5,7 @@ import { PortcullisError } from "../../shared/errors";
 import { describeAwsError } from "../../shared/https/aws-client";
 import { sanitizeLine } from "../../shared/text/one-line";
 import { locatePage } from "../../shared/manual";
+import { nameArgument } from "../../shared/text/naming";
 
 export interface LaunchQuery {
     readonly groupName: string;
@@ -18,19 +19,24 @@ export interface LaunchQuery {
 const ATTEMPT_MS = 10_000;
 
 /** The first pattern that matches AWS's message applies. */
-const REMEDIES: readonly (readonly [RegExp, string])[] = [
-    [
-        /Max ?spot ?instance ?count/i,
-        "Raise the region's quota of spot vCPUs (L-34B43A08 for standard types).",
-    ],
-    [/vCPU ?limit/i, "Raise the region's quota of on-demand vCPUs (L-1216C47A for standard types)."],
-    [/Free Tier/i, "Move the account to a paid plan, or list only eligible types in `instanceTypes`."],
-    [
-        /KMS|Client\.InternalError/,
-        `Allow Auto Scaling's service-linked role to use the volumes' key: \`volumeKeyArn\`, the image's key, or the account's default key for EBS ("A key of your own for volumes" in ${locatePage("docs/reference/vault-cluster.md")}).`,
-    ],
-    [/capacity/i, "List more types in `instanceTypes`, or wait until AWS has capacity."],
-];
+function listRemedies(): readonly (readonly [RegExp, string])[] {
+    return [
+        [
+            /Max ?spot ?instance ?count/i,
+            "Raise the region's quota of spot vCPUs (L-34B43A08 for standard types).",
+        ],
+        [/vCPU ?limit/i, "Raise the region's quota of on-demand vCPUs (L-1216C47A for standard types)."],
+        [
+            /Free Tier/i,
+            `Move the account to a paid plan, or list only eligible types in ${nameArgument("instanceTypes")}.`,
+        ],
+        [
+            /KMS|Client\.InternalError/,
+            `Allow Auto Scaling's service-linked role to use the volumes' key: ${nameArgument("volumeKeyArn")}, the image's key, or the account's default key for EBS ("A key of your own for volumes" in ${locatePage("docs/reference/vault-cluster.md")}).`,
+        ],
+        [/capacity/i, `List more types in ${nameArgument("instanceTypes")}, or wait until AWS has capacity.`],
+    ];
+}
 
 /**
  * Returns Auto Scaling's reason with a remedy, or why it cannot be read; undefined if launches do not fail. Never
@@ -46,7 +52,7 @@ export async function explainLaunchFailure(
         const answer = await aws.call("autoscaling", "DescribeScalingActivities", parameters);
         const reason = findReason(answer?.Activities ?? [], query);
         if (reason === undefined) return undefined;
-        const remedy = REMEDIES.find(([pattern]) => pattern.test(reason))?.[1] ?? "";
+        const remedy = listRemedies().find(([pattern]) => pattern.test(reason))?.[1] ?? "";
         return `Auto Scaling reports: "${reason}" ${remedy}`.trim();
     } catch (error) {
         const why = error instanceof PortcullisError ? error.problem : `${describeAwsError(error)}.`;

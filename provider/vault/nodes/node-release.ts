@@ -15,6 +15,7 @@ import {
     verifySnapshotAddress,
     type SnapshotSettings,
 } from "./upgrade-snapshot";
+import { nameArgument } from "../../shared/text/naming";
 
 const schema = z.object({
     cluster: z.string(),
@@ -158,7 +159,7 @@ function buildUpgradeNote(state: NodeReleaseInputs, inputs: PlannedRelease): str
             : "The image and binary stay the same; the nodes get this package's new service and settings.";
     const snapshotAdvice =
         inputs.snapshot === undefined
-            ? "Take a snapshot first, or set `upgrades.snapshotFolder` to a folder to have one taken."
+            ? `Take a snapshot first, or set ${nameArgument("upgrades.snapshotFolder")} to a folder to have one taken.`
             : `A snapshot is taken first, unless ${SKIP_SNAPSHOT_VARIABLE} is set. If that fails, no node is replaced.`;
     return `The ${state.nodes} nodes of ${state.cluster} will be replaced one by one, the active one last. ${explanation}\n${snapshotAdvice}`;
 }

@@ -1,6 +1,7 @@
 /** Checks that a pre-upgrade snapshot comes from the Vault cluster whose nodes are about to be replaced. */
 import { PortcullisError } from "../../shared/errors";
 import { ADOPT_CLUSTER_VARIABLE } from "../../shared/settings/adopted-cluster";
+import { nameArgument } from "../../shared/text/naming";
 import type { SealStatus } from "../client/node-status";
 
 /** The cluster whose nodes are to be replaced. */
@@ -23,7 +24,7 @@ export function assertSnapshotSource(
     adoptedId: string | undefined,
 ): void {
     const errorFields = { code: "AmbiguousMatch", property: "upgrades.address" } as const;
-    const addressRemedy = "Correct `upgrades.address`, or the DNS name or tunnel that leads there.";
+    const addressRemedy = `Correct ${nameArgument("upgrades.address")}, or the DNS name or tunnel that leads there.`;
     if (!initialized) {
         const problem = `The node at ${address} is not initialised, so it has no data of the cluster "${cluster}".`;
         throw new PortcullisError({ ...errorFields, problem, remedy: addressRemedy });

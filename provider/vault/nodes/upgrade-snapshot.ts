@@ -5,6 +5,7 @@ import type { Context } from "../../engine/resource";
 import { getSystemCode } from "../../shared/error-code";
 import { PortcullisError } from "../../shared/errors";
 import { expandHome } from "../../shared/files/location";
+import { nameArgument } from "../../shared/text/naming";
 import { probeCluster } from "../client/cluster-identity";
 import { SKIP_SNAPSHOT_VARIABLE, type VaultAccess } from "../client/connect";
 import { readSealStatus } from "../client/node-status";
@@ -107,7 +108,7 @@ function explainFailure(error: unknown, { cluster }: Cluster, { folder }: Snapsh
             : {
                   code: "InvalidConfiguration" as const,
                   problem: `The folder ${folder} cannot be written (${systemCode}).`,
-                  remedy: "Make it writable, with room for the snapshot, or set `upgrades.snapshotFolder` to another.",
+                  remedy: `Make it writable, with room for the snapshot, or set ${nameArgument("upgrades.snapshotFolder")} to another.`,
               };
     return new PortcullisError({
         code,
@@ -122,7 +123,7 @@ function temporaryDiskError(folder: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem: `This run is in a pipeline, which may delete the folder ${folder} when the job ends.`,
-        remedy: "Deploy the upgrade from your own machine, or set `upgrades.snapshotFolder` to a folder that the pipeline keeps.",
+        remedy: `Deploy the upgrade from your own machine, or set ${nameArgument("upgrades.snapshotFolder")} to a folder that the pipeline keeps.`,
     });
 }
 

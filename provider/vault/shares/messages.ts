@@ -3,13 +3,16 @@ import type { VaultInitializationState } from "../initialization/state";
 import { parsePgpKey, readPgpName } from "../initialization/pgp";
 import { toWarnings, type Message, type Row } from "../../shared/access/result";
 import { locatePage } from "../../shared/manual";
+import { nameArgument, nameOutput } from "../../shared/text/naming";
 import type { ShareSet } from "./model";
 import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
 
 const SEE_GUIDE = `See "Replacing the recovery shares" in ${locatePage("docs/operate/vault.md")}.`;
 const COMMANDS = { openbao: "bao operator rotate-keys", vault: "vault operator rekey" };
 
-export const UNKNOWN_SHARES_NOTE = `The recovery shares were replaced outside this stack, so its outputs have none. To get new ones, list today's holders in \`pgpKeys\`, and raise \`shareGeneration\`. ${SEE_GUIDE}`;
+export function describeUnknownShares(): string {
+    return `The recovery shares were replaced outside this stack, so its outputs have none. To get new ones, list today's holders in ${nameArgument("pgpKeys")}, and raise ${nameArgument("shareGeneration")}. ${SEE_GUIDE}`;
+}
 
 export const SHARES_TITLE = "Vault's recovery";
 
@@ -54,7 +57,7 @@ export function describeHoldersStep(state: VaultInitializationState): string {
     const step =
         state.shareStep === "consent"
             ? `The new recovery shares need consent. ${getLiveShares(state).threshold} of today's holders submit their share with \`${command}\`.`
-            : `The new recovery shares need verification. ${buildRequest(state).threshold} of the new holders submit their new share with \`${command} -verify\`. From then on, those in \`encryptedShares\` no longer work.`;
+            : `The new recovery shares need verification. ${buildRequest(state).threshold} of the new holders submit their new share with \`${command} -verify\`. From then on, those in ${nameOutput("encryptedShares")} no longer work.`;
     return `${step} The output \`shareChange\` has what the holders need. When they are done, run \`pulumi up\`. ${SEE_GUIDE}`;
 }
 

@@ -6,10 +6,15 @@ import type { Message } from "../../shared/access/result";
 import { describeGains } from "../../shared/access/text";
 import type { PlannedInputs } from "../../engine/resource";
 import { invalidInput } from "../../shared/errors";
-import { PGP_KEYS_NEEDED, RECOVERY_INPUTS, type VaultInitializationInputs } from "../initialization/inputs";
+import {
+    formatPgpKeysRemedy,
+    PGP_KEYS_NEEDED,
+    RECOVERY_INPUTS,
+    type VaultInitializationInputs,
+} from "../initialization/inputs";
 import { assertKeysCanEncrypt } from "../initialization/pgp";
 import type { VaultInitializationState } from "../initialization/state";
-import { describeHoldersStep, describeStart, SHARES_TITLE, UNKNOWN_SHARES_NOTE } from "./messages";
+import { describeHoldersStep, describeStart, SHARES_TITLE, describeUnknownShares } from "./messages";
 import {
     buildRequest,
     fulfilsRequest,
@@ -37,8 +42,7 @@ export async function assertSharesCanChange(
             "Restore the previous value, and run `pulumi up`. Change it afterwards.",
         );
     if (fulfilsRequest(getLiveShares(state), inputs)) return;
-    if (inputs.pgpKeys === undefined)
-        throw invalidInput(property, PGP_KEYS_NEEDED.problem, PGP_KEYS_NEEDED.remedy);
+    if (inputs.pgpKeys === undefined) throw invalidInput(property, PGP_KEYS_NEEDED, formatPgpKeysRemedy());
     await assertKeysCanEncrypt(inputs.pgpKeys, state.product, now);
 }
 
@@ -53,7 +57,7 @@ export function describeNextStep(
         ? []
         : [state.pgpKeys ?? [], inputs.pgpKeys ?? []].flat();
     const standingNote =
-        !hasDelivery(state) && state.formerShares !== undefined ? UNKNOWN_SHARES_NOTE : undefined;
+        !hasDelivery(state) && state.formerShares !== undefined ? describeUnknownShares() : undefined;
     if (!needsShareUpdate(state, planned)) return standingNote;
     const live = getLiveShares(state);
     const isSameRequest = isSameJson(buildRequest(state), buildRequest(inputs));

@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { nameArgument, nameProperty } from "../../../../provider/shared/text/naming";
 import type { DeployedContext } from "../../../shared/labels";
 import { inform, warn } from "../../../shared/warn";
 import { listRegisteredTrust } from "../../stack-trust";
@@ -31,22 +32,22 @@ export function checkTrust(
             .filter(({ token, isDeployed = false }) => !isDeployed && !allowOutage.includes(token))
             .map(({ property, problem, remedy, token }) => ({
                 property,
-                reason: `${problem} ${remedy} If you mean it, add "${token}" to \`allowOutage\`.`,
+                reason: `${problem} ${remedy} If you mean it, add "${token}" to ${nameArgument("allowOutage")}.`,
             }));
         throwIfFailures(kind, name, refusals);
         for (const warning of warnings) warn(warning, component);
         for (const { message } of listRootWarnings(parseBundle(declared.otherRoots), now, {
             isForAnyClient: true,
         }))
-            warn(`trustedRoots: ${message}`, component);
+            warn(`${nameProperty("trustedRoots")}: ${message}`, component);
         for (const { property, problem, remedy, isDeployed = false } of outages)
             warn(
-                `${property}: ${problem} ${isDeployed ? remedy : "`allowOutage` confirms this."}`,
+                `${nameProperty(property)}: ${problem} ${isDeployed ? remedy : `${nameArgument("allowOutage")} confirms this.`}`,
                 component,
             );
         for (const unused of allowOutage.filter((token) => !outages.some((outage) => outage.token === token)))
             warn(
-                `allowOutage: ${JSON.stringify(unused)} matches no change of this component. Remove it after this deployment.`,
+                `${nameProperty("allowOutage")}: ${JSON.stringify(unused)} matches no change of this component. Remove it after this deployment.`,
                 component,
             );
         const history = planHistory(deployed.history, declared.certificates, now);

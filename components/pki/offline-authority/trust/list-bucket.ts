@@ -7,6 +7,7 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
 import { listLostStatements } from "../../../../provider/shared/iam-statements";
+import { nameArgument, nameProperty } from "../../../../provider/shared/text/naming";
 import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
@@ -40,7 +41,7 @@ async function assertPolicyKept(
     const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
     if (found === undefined) {
-        const message = `revocation.adopt: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another \`bucketName\`.`;
+        const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another \`bucketName\`.`;
         warn(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
@@ -51,14 +52,13 @@ async function assertPolicyKept(
     throw invalidInput(
         "revocation.adopt",
         `The policy of the bucket ${bucket} would lose ${lost.join("; ")}.`,
-        "Declare `revocation.vpcEndpointIds` as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another `bucketName`.",
+        `Declare ${nameArgument("revocation.vpcEndpointIds")} as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another \`bucketName\`.`,
     );
 }
 
 /** Refuses to create a bucket that exists, with the remedy that S3's own error lacks. */
 async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): Promise<void> {
-    const remedy =
-        "If no other stack publishes there, set `revocation.adopt: true` for one update, and `revocation.region` if the bucket is in another region.";
+    const remedy = `If no other stack publishes there, set ${nameArgument("revocation.adopt", "true")} for one update, and ${nameArgument("revocation.region")} if the bucket is in another region.`;
     const policy = await findRetainedPolicy(place.bucket, () =>
         aws("s3/getBucketPolicy").getBucketPolicy(place, { parent }),
     );
@@ -111,7 +111,7 @@ export async function declareListBucket(
     region.apply((actual: string | undefined) => {
         if (namedRegion !== undefined && actual !== undefined && actual !== namedRegion)
             warn(
-                `revocation.url names the region ${namedRegion}, but the bucket is in ${actual}. Correct it before you sign anything.`,
+                `${nameProperty("revocation.url")} names the region ${namedRegion}, but the bucket is in ${actual}. Correct it before you sign anything.`,
                 parent,
             );
     });

@@ -20,6 +20,7 @@ import type { RegisteredTrust } from "../../stack-trust";
 import { isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { formatListProperty, type DeclaredTrust, type LabelledList } from "./declared-trust";
 import type { AddressedList, DeployedTrust } from "./deployed-trust";
+import { chooseWording, nameArgument } from "../../../../provider/shared/text/naming";
 
 const WARNING_MS = 30 * 86_400_000;
 
@@ -39,7 +40,7 @@ export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now
         const isNew = !deployed.lists.some(({ der }) => der.equals(list.der));
         const reasons = [
             url === undefined &&
-                "No CA in `signed` or `trustedRoots` has signed this CRL. Add that CA, or leave the CRL out.",
+                `No CA in ${nameArgument("signed")} or ${nameArgument("trustedRoots")} has signed this CRL. Add that CA, or leave the CRL out.`,
             url !== undefined &&
                 !coversAddress(list, url) &&
                 "A critical extension limits this CRL to other certificates or another address. Give a complete CRL, or leave it out.",
@@ -148,7 +149,7 @@ function findCoverageWarnings(
         return named === undefined
             ? []
             : [
-                  `The certificates point to CRLs at ${named}. Set \`revocation\`, so that those are checked and published.`,
+                  `The certificates point to CRLs at ${named}. Set ${nameArgument("revocation")}, so that those are checked and published.`,
               ];
     }
     return chain.flatMap((certificate) => {
@@ -157,7 +158,7 @@ function findCoverageWarnings(
         const [url, named] = [getListAddress(folder, issuer), readListAddresses(certificate)];
         const isPublished = lists.some((list) => list.url === url);
         if (named.includes(url) && !isPublished)
-            return `revocation.lists has no CRL of ${formatCertificate(issuer)}, so clients that check revocation refuse every certificate that chains to that CA. Sign a CRL, and add it: portcullis sign crl --ca CA --key KEY --out CRL.`;
+            return `${chooseWording("revocation.lists", "The folder")} has no CRL of ${formatCertificate(issuer)}, so clients that check revocation refuse every certificate that chains to that CA. Sign a CRL, and add it: portcullis sign crl --ca CA --key KEY --out CRL.`;
         // A company's authority names a list of its own, which the company publishes.
         if (
             named.includes(url) ||

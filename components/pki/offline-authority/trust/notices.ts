@@ -13,7 +13,7 @@ import {
     formatKeyEnding,
     formatRevokeCommands,
     formatRootDrop,
-    ROOT_MOVE,
+    formatRootMove,
 } from "../../../../provider/pki/history/steps";
 import { joinChain, type ChainHistory } from "../../../../provider/pki/replaced-chains";
 import { formatTime } from "../../../../provider/pki/x509/chain";
@@ -25,6 +25,7 @@ import {
 } from "../../../../provider/pki/x509/issuance";
 import type { DeclaredTrust } from "./declared-trust";
 import type { DeployedTrust } from "./deployed-trust";
+import { chooseWording, nameArgument, nameOutput } from "../../../../provider/shared/text/naming";
 
 export interface PlannedChange {
     readonly declared: DeclaredTrust;
@@ -64,7 +65,7 @@ function describeForgotten({ declared, deployed, now }: PlannedChange): readonly
         );
     if (names.length === 0) return [];
     return [
-        `Without \`signed\`, the stack forgets these earlier certificates, even if you restore it later: ${names.join(", ")}. To keep them listed, leave \`signed.root\` in place. Otherwise note their serial numbers, which you need to revoke them.`,
+        `Without ${nameArgument("signed")}, the stack forgets these earlier certificates, even if you restore it later: ${names.join(", ")}. To keep them listed, leave ${nameArgument("signed.root")} in place. Otherwise note their serial numbers, which you need to revoke them.`,
     ];
 }
 
@@ -81,7 +82,10 @@ function describeHandover({ declared, deployed, history, now }: PlannedChange): 
             ? "at once: the earlier one has expired"
             : `by ${formatTime(new Date(Math.min(...ends)))}, when the earlier one expires`;
     const step = deployed.isServedByCluster
-        ? "The nodes of a VaultCluster that takes the output `tls` load it within ten minutes of the deployment. Give it to any other server yourself."
+        ? chooseWording(
+              "The nodes of a VaultCluster that takes the output `tls` load it within ten minutes of the deployment. Give it to any other server yourself.",
+              "The nodes load it within ten minutes of the deployment.",
+          )
         : formatHandoverStep(handover.serialNumber);
     return [`The server must get its new certificate chain ${deadline}. ${step}`];
 }
@@ -158,7 +162,7 @@ function describeRoots({ declared, deployed }: PlannedChange, { known }: TrustVi
         return [
             ...added.map(
                 (root) =>
-                    `Every client must get the root ${formatCertificate(root)} from the output \`roots\` before a server presents a chain that leads to it${deadline}.`,
+                    `Every client must get the root ${formatCertificate(root)} from the output ${nameOutput("roots")} before a server presents a chain that leads to it${deadline}.`,
             ),
             "This change of roots is only complete once `pulumi up` has finished without an error, and without `--target` or `--exclude`. Run `pulumi preview` after that, to see what is left to do.",
         ];
@@ -169,7 +173,9 @@ function describeRoots({ declared, deployed }: PlannedChange, { known }: TrustVi
             ({ certificate, inUseUntil }) => inUseUntil !== "" && isSameAuthority(certificate, root),
         );
         const isNext = declared.root !== undefined && root.notAfter >= declared.root.notAfter;
-        const otherStep = isNext ? ROOT_MOVE : "Remove it from `trustedRoots` once nothing depends on it.";
+        const otherStep = isNext
+            ? formatRootMove()
+            : `Remove it from ${nameArgument("trustedRoots")} once nothing depends on it.`;
         return `The root ${formatCertificate(root)} is trusted too. For the next step: ${former === undefined ? otherStep : formatRootDrop(former.inUseUntil)}`;
     });
 }

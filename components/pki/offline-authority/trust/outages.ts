@@ -1,7 +1,7 @@
 /** Finds the changes of roots and revocation lists that would make clients refuse a certificate in use. */
 import { createHash } from "node:crypto";
 import { findListFolder, readListAddresses } from "../../../../provider/pki/offline/list-address";
-import { ROOT_LIST_REMOVAL } from "../../../../provider/pki/trust-record";
+import { formatRootListRemoval } from "../../../../provider/pki/trust-record";
 import {
     formatCertificate,
     getShortFingerprint,
@@ -14,6 +14,7 @@ import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-cer
 import { formatSerialNumber, isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { locatePage } from "../../../../provider/shared/manual";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 import { formatListProperty, type DeclaredTrust } from "./declared-trust";
 import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
 import { getFileName } from "./lists";
@@ -61,8 +62,8 @@ function findUntrustedRoot({ declared: { root }, deployed }: TrustChange): reado
             property: "signed.root",
             problem: `Clients do not trust the new root ${formatCertificate(root)} yet.`,
             remedy: isStarted
-                ? `The deployment that added it has not finished. Keep \`signed\` as it was, and ${FINISH}.`
-                : `Keep \`signed\` as it was, add the new root to \`trustedRoots\`, and deploy that first ("A new root" in ${locatePage("docs/operate/pki.md")}).`,
+                ? `The deployment that added it has not finished. Keep ${nameArgument("signed")} as it was, and ${FINISH}.`
+                : `Keep ${nameArgument("signed")} as it was, add the new root to ${nameArgument("trustedRoots")}, and deploy that first ("A new root" in ${locatePage("docs/operate/pki.md")}).`,
             token: `switch-${getShortFingerprint(root)}`,
         },
     ];
@@ -80,8 +81,8 @@ function findDroppedRoots({ declared, deployed }: TrustChange): readonly Outage[
             problem: `The root ${formatCertificate(root)} would no longer be trusted, but is still used by ${formatUsers(chains)}.`,
             remedy:
                 deployed.settled.leftRoots.length > 0
-                    ? `The move to the new root has not finished. Keep the old one in \`trustedRoots\`, and ${FINISH}.`
-                    : "Keep it in `trustedRoots` until they have moved to the new root.",
+                    ? `The move to the new root has not finished. Keep the old one in ${nameArgument("trustedRoots")}, and ${FINISH}.`
+                    : `Keep it in ${nameArgument("trustedRoots")} until they have moved to the new root.`,
             token: `drop-${getShortFingerprint(root)}`,
         };
     });
@@ -89,7 +90,7 @@ function findDroppedRoots({ declared, deployed }: TrustChange): readonly Outage[
 
 function findRevocationsInUse({ declared, lists, deployed }: TrustChange): readonly Outage[] {
     // `signed` stands for the component's own chain, so that one deployment can replace a certificate and revoke it.
-    const planned: ChainInUse = { certificates: declared.chain, user: "`signed`", isOwn: true };
+    const planned: ChainInUse = { certificates: declared.chain, user: nameArgument("signed"), isOwn: true };
     const chains = [planned, ...deployed.chains.filter(({ isOwn }) => !isOwn)];
     return chains
         .flatMap(({ certificates }) => certificates)
@@ -118,7 +119,7 @@ function findLostRevocations({ declared, lists, deployed }: TrustChange): readon
         const isTrusted = isCurrent || declared.roots.some((root) => isSignedBy(before, root));
         const problem = list !== undefined || isTrusted ? compareLists(before, list) : undefined;
         if (problem === undefined) return [];
-        const rootNote = list === undefined && !isCurrent ? ` ${ROOT_LIST_REMOVAL}` : "";
+        const rootNote = list === undefined && !isCurrent ? ` ${formatRootListRemoval()}` : "";
         return {
             property: formatListProperty(list ?? before),
             problem,
@@ -159,7 +160,7 @@ function findMissingLists({ declared: { chain, folder }, lists, deployed }: Trus
         .filter((url) => !lists.some((list) => list.url === url))
         .map((url) => ({
             property: "revocation.lists",
-            problem: `A certificate in \`signed\` points to the CRL at ${url}, which would not be published.`,
+            problem: `A certificate in ${nameArgument("signed")} points to the CRL at ${url}, which would not be published.`,
             remedy: "Add the CRL of its issuer, from `portcullis sign crl`.",
             token: `withdraw-${digest(url)}`,
         }));

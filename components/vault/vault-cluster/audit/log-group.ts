@@ -15,6 +15,7 @@ import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { parseRetentionDays } from "./schema";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 const DEFAULT_RETENTION_DAYS = 400;
 
@@ -109,7 +110,7 @@ async function resolveRetention(
     if (typeof deployed !== "number" || (deployed !== 0 && deployed <= days)) return days;
     if (retention === undefined) return deployed;
     warn(
-        `VaultCluster: \`audit.retention\` is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
+        `VaultCluster: ${nameArgument("audit.retention")} is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
         parent,
     );
     return days;

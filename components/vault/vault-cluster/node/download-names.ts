@@ -2,6 +2,7 @@
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { toS3Url } from "../../s3-downloads";
 import type { NodeSettings } from "./settings";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 type Binary = NodeSettings["binary"];
 
@@ -36,7 +37,7 @@ export function validateDownloadArchitecture(binary: Binary, architecture: strin
         (name) =>
             wrong.test(name) &&
             !right.test(name) &&
-            `The file's name says ${other}, but the nodes are ${architecture}. Give the file for ${architecture}, or \`instanceTypes\` for ${other}.`,
+            `The file's name says ${other}, but the nodes are ${architecture}. Give the file for ${architecture}, or ${nameArgument("instanceTypes")} for ${other}.`,
     );
 }
 

@@ -9,6 +9,7 @@ import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { buildReplicaPolicy } from "./policies";
+import { nameProperty } from "../../../../provider/shared/text/naming";
 
 /** The longest waiting period that KMS allows before it deletes a key. */
 export const DELETION_WINDOW_DAYS = 30;
@@ -58,7 +59,7 @@ export async function checkNewReplica(
     region: string,
 ): Promise<readonly CheckFailure[]> {
     const keyId = parseKmsKeyId(primaryArn);
-    const remedy = `To import the replica, set adoptKeyArn: "${primaryArn}" for one update.`;
+    const remedy = `To import the replica, set ${nameProperty("adoptKeyArn")}: "${primaryArn}" for one update.`;
     const replica = await ignoreNotFound(aws("kms/getKey").getKey({ keyId, region }, { parent })).catch(
         failLookup(
             `whether the seal key has a replica in ${region}`,

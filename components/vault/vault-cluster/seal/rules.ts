@@ -3,6 +3,7 @@ import type { GetKeyResult } from "@pulumi/aws/kms/getKey";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { isSamePartition } from "../../../../provider/shared/region";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
+import { nameProperty } from "../../../../provider/shared/text/naming";
 import { isMultiRegionKey } from "../../seal-key-tag";
 
 /** @param arns by the argument's name. Those that are omitted or outputs pass. */
@@ -88,7 +89,11 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
         return refuse("seal.kmsKeyArn", "and not by this key", "Give the ARN of the current key");
     }
     if (manager === "user")
-        return refuse("seal", "but this change would create a new key", `Set seal: { kmsKeyArn: "${arn}" }`);
+        return refuse(
+            "seal",
+            "but this change would create a new key",
+            `Set ${nameProperty("seal")}: { kmsKeyArn: "${arn}" }`,
+        );
     if (replicaRegions !== undefined && !isMultiRegionKey(arn))
         return refuse(
             "seal.replicaRegions",

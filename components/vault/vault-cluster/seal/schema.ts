@@ -44,7 +44,7 @@ export const sealRules = [
     refuseIf<Values>(
         (args) => hasGivenKey(args) && args.sealUsers?.length !== 0,
         "sealUsers",
-        "The component does not change the policy of seal.kmsKeyArn. Allow these roles in that policy, and remove `sealUsers`.",
+        "The component does not change the policy of seal.kmsKeyArn. Allow these roles in that policy, and remove this argument.",
     ),
     refuseIf<Values>(
         (args) => hasGivenKey(args) && isGiven(args, "adoptKeyArn"),

@@ -3,6 +3,7 @@
  * "release" is one combination of the nodes' image and settings.
  */
 import { z } from "zod";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 /** The instance tag with the release that an instance was launched with. */
 export const RELEASE_TAG = "portcullis:release";
@@ -99,5 +100,5 @@ export function describeOutdated(
             : "";
     return allowsRollingUpgrades
         ? `The last upgrade of ${clusterName} has not finished: ${outdatedNodes} still have to be replaced.${risk} \`pulumi up\` starts the instance refresh again.`
-        : `With \`upgrades.rolling: false\`, ${outdatedNodes} of ${clusterName} stay on an earlier release.${risk} Replace one node to test the declared release.`;
+        : `With ${nameArgument("upgrades.rolling", "false")}, ${outdatedNodes} of ${clusterName} stay on an earlier release.${risk} Replace one node to test the declared release.`;
 }

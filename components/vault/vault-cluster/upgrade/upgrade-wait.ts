@@ -3,6 +3,7 @@ import { formatDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { pollGroup, START_TIMEOUT_MS, type WaitOptions } from "../launch/poll";
 import { locatePage } from "../../../../provider/shared/manual";
+import { chooseWording, nameArgument } from "../../../../provider/shared/text/naming";
 import type { ObservedCluster } from "./rollout";
 
 /** The ids of the instances that are up to date (`current`), and of those still to be replaced (`outdated`). */
@@ -45,7 +46,10 @@ function upgradeStalledError(
         ? `new nodes started, but no old node has left for ${duration}`
         : `no new node started in ${duration}`;
     const guess = hasStarted
-        ? "the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no `node` argument."
+        ? chooseWording(
+              "the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no `node` argument.",
+              "the new nodes cannot join, or the instance refresh was cancelled.",
+          )
         : "the instance refresh was cancelled, or launches are suspended.";
     const causes =
         reason === undefined ? `Possible causes: ${guess}` : `${reason} Other possible causes: ${guess}`;
@@ -60,7 +64,7 @@ function upgradeStalledError(
             `    aws autoscaling describe-scaling-activities ${groupFlags}`,
             `    aws ec2 get-console-output --region ${region} --latest --output text --instance-id <a new instance>`,
             "  Then, without delay, fix the cause or declare the previous image and version, and run `pulumi up`.",
-            "  If nodes are only slow, raise `upgrades.nodeTimeout`. To deploy without waiting, set `upgrades.wait: false`.",
+            `  If nodes are only slow, raise ${nameArgument("upgrades.nodeTimeout")}. To deploy without waiting, set ${nameArgument("upgrades.wait", "false")}.`,
         ].join("\n"),
     });
 }

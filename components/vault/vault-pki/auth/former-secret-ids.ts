@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import { invalidInput } from "../../../../provider/shared/errors";
+import { nameProperty } from "../../../../provider/shared/text/naming";
 import { formatDestroyCommand, readGeneration, type SecretIds } from "../../../../provider/vault/secret-ids";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { ResourceChain } from "../../../shared/chain";
@@ -95,7 +96,7 @@ export function declareSecretId(
         const former = survey.ids.filter(({ accessor }) => accessor !== newest && !older.includes(accessor));
         for (const { accessor } of isNew ? former : [])
             inform(
-                `${name}: ${property}: The AppRole gets a new secret id${older.length > 0 ? ", which ends all before the last" : ""}. Once its clients have it, end this former one: ${formatDestroyCommand(survey, accessor)}`,
+                `${name}: ${nameProperty(property)}: The AppRole gets a new secret id${older.length > 0 ? ", which ends all before the last" : ""}. Once its clients have it, end this former one: ${formatDestroyCommand(survey, accessor)}`,
                 takeover.component,
             );
         if (failure !== undefined && (await lastUpdate).secretIds?.[property] === undefined) return undefined;

@@ -5,6 +5,7 @@ import { warn } from "../../../shared/warn";
 import { getAppRoleSuffix, type AppRoleAccess, type AppRoleOptions } from "./app-role";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
+import { nameProperty } from "../../../../provider/shared/text/naming";
 
 /** How long before the expiry warnings start. Short-lived secret ids use a third of their lifetime instead. */
 const WARNING_PERIOD_MS = 30 * 86_400_000;
@@ -39,7 +40,7 @@ export function withSecretIdExpiry<Access extends AppRoleAccess>(
     secretIdEnd.apply((expiry) => {
         const warning =
             expiry === undefined ? undefined : getExpiryWarning(new Date(expiry), settings, new Date());
-        if (warning !== undefined) warn(`${name}: ${property}: ${warning}`, component);
+        if (warning !== undefined) warn(`${name}: ${nameProperty(property)}: ${warning}`, component);
     });
     return { ...access, secretIdEnd };
 }

@@ -18,6 +18,7 @@ import type { CheckFailure } from "../../../../provider/engine/resource";
 import { hasSameKey } from "../../../../provider/pki/history/known-certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { nameArgument, nameComponent, withNaming } from "../../../../provider/shared/text/naming";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
 import type { DeployedContext } from "../../../shared/labels";
@@ -100,12 +101,17 @@ function findUntrusted(
     return listRegisteredTrust()
         .filter(({ roots, allowOutage }) => includesAuthority(roots, oldRoot) && !allowOutage.includes(token))
         .filter(({ roots }) => !wasTrusted || !includesAuthority(roots, root))
-        .map(({ name }) => ({
+        .map(({ name, naming }) => ({
             property: "signed.root",
-            reason: `Clients do not trust the new root ${formatCertificate(root)} yet. Add it to \`trustedRoots\` of OfflineAuthority "${name}", and finish that deployment first. If you mean it, add "${token}" to \`allowOutage\` there.`,
+            reason: `Clients do not trust the new root ${formatCertificate(root)} yet. ${withNaming(naming, () => formatTrustStep(name, token))}`,
         }));
 }
 
 function includesAuthority(roots: readonly ParsedCertificate[], root: ParsedCertificate): boolean {
     return roots.some((trusted) => isSameAuthority(trusted, root));
+}
+
+/** Names the arguments of the authority, whose user may differ from the issuer's. */
+function formatTrustStep(name: string, token: string): string {
+    return `Add it to ${nameArgument("trustedRoots")} of ${nameComponent("OfflineAuthority", name)}, and finish that deployment first. If you mean it, add "${token}" to ${nameArgument("allowOutage")} there.`;
 }

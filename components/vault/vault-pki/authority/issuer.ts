@@ -13,6 +13,7 @@ import {
 } from "../../../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { invalidInput } from "../../../../provider/shared/errors";
+import { nameOutput, nameProperty } from "../../../../provider/shared/text/naming";
 import type { SignedIssuerArgs } from "../args";
 import { isDeclaredRoot } from "../../../pki/certificate-warnings";
 
@@ -44,7 +45,7 @@ export function validateIssuer(
             .filter((tier) => tier !== "intermediate" || signed[tier] !== undefined)
             .map((tier) => ({
                 tier,
-                property: `signed.${tier}`,
+                property: nameProperty(`signed.${tier}`),
                 // Untyped callers may pass any value.
                 pem: typeof signed[tier] === "string" ? signed[tier] : "",
                 ...(tier === "issuer" && { issuesFor: settings.domains }),
@@ -60,7 +61,7 @@ export function validateIssuer(
     if (intermediate === "" && !isIssuedBy(certificate, parseCertificate(root)))
         throw invalidInput(
             "signed.intermediate",
-            "The intermediate is missing, and signed.root did not issue signed.issuer.",
+            `The intermediate is missing, and ${nameProperty("signed.root")} did not issue ${nameProperty("signed.issuer")}.`,
             "Give the certificates of the CAs between the two.",
         );
     const isRootReported = isDeclaredRoot(parseCertificate(root));
@@ -102,7 +103,7 @@ function listJavaWarnings(issuer: string, parents: readonly string[]): readonly 
     });
     if (violatingName === undefined) return [];
     return [
-        `signed.issuer: Java clients refuse this issuer's certificates: Java reads the common name "${violatingName}" as a host name outside the name constraints. Put a space in commonName, raise the generation argument to get a new key, and sign the new CSR.`,
+        `${nameProperty("signed.issuer")}: Java clients refuse this issuer's certificates: Java reads the common name "${violatingName}" as a host name outside the name constraints. Put a space in commonName, raise the ${nameProperty("generation")} argument to get a new key, and sign the new CSR.`,
     ];
 }
 
@@ -110,12 +111,12 @@ function listRevocationWarnings(issuer: ParsedCertificate, intermediates: string
     const [folder, parentFolder] = [issuer, ...parseBundle(intermediates)].map(findListFolder);
     if (folder !== undefined && parentFolder !== undefined && folder !== parentFolder)
         return [
-            `signed.issuer: The issuer points to a CRL at ${folder}, but the intermediate to one at ${parentFolder}. Unless you serve both, sign the CSR again without --crl-url.`,
+            `${nameProperty("signed.issuer")}: The issuer points to a CRL at ${folder}, but the intermediate to one at ${parentFolder}. Unless you serve both, sign the CSR again without --crl-url.`,
         ];
     const namesList = (certificate: ParsedCertificate): boolean => readListAddresses(certificate).length > 0;
     if (namesList(issuer) || !parseBundle(intermediates).some(namesList)) return [];
     return [
-        "signed.issuer: Unlike the intermediate, the issuer has no CRL URL, so clients that check revocation refuse its leaf certificates. Sign the CSR again, with --crl-url.",
+        `${nameProperty("signed.issuer")}: Unlike the intermediate, the issuer has no CRL URL, so clients that check revocation refuse its leaf certificates. Sign the CSR again, with --crl-url.`,
     ];
 }
 
@@ -136,16 +137,15 @@ function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date
             ? `The issuer stops signing at ${signsUntil.toISOString()}`
             : "The issuer no longer signs";
     return [
-        `signed.issuer: ${status}: it expires at ${expiry.toISOString()}, and no certificate may outlive it. ` +
+        `${nameProperty("signed.issuer")}: ${status}: it expires at ${expiry.toISOString()}, and no certificate may outlive it. ` +
             `Raise generation to get a new key, and sign the new CSR.`,
     ];
 }
 
 /** Returns the instructions that are shown until the issuer is signed. */
-export function formatSigningStep({
-    requestOutput = "request",
+export function formatSigningStep(
     handIn = "Then set signed: { issuer, intermediate, root } to the certificates in PEM format.",
-} = {}): string {
+): string {
     const command = formatSignCommand("issuer", {
         csr: "issuer.csr",
         ca: "intermediate-ca.pem",
@@ -153,7 +153,7 @@ export function formatSigningStep({
         out: "issuer.pem",
     });
     return (
-        `The program has no certificate for Vault's issuer. Write the output \`${requestOutput}\` to issuer.csr, and sign it ` +
+        `The program has no certificate for Vault's issuer. Write the output ${nameOutput("request")} to issuer.csr, and sign it ` +
         `where the intermediate's key is: ${command}. ${handIn}`
     );
 }

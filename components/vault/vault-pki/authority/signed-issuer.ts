@@ -14,6 +14,7 @@ import { loadVault } from "../vault";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withoutDependencies } from "../../../shared/output-dependencies";
 import { withMockFallback } from "../../../shared/mock-fallback";
+import { nameArgument, nameOutput, nameProperty } from "../../../../provider/shared/text/naming";
 
 /** The issuers' CA chains, and a digest of the mount path and certificates that they were chosen for. */
 export interface ChosenChains {
@@ -141,7 +142,7 @@ function checkAgainstRequests(
     withMockFallback(certificateCheck.answered, {}).apply(({ issuer: requestIndex = 0 }) => {
         if (requestIndex > 0)
             warn(
-                "signed.issuer was signed for the previous CSR. Sign the output `request`, and use its certificate.",
+                `${nameProperty("signed.issuer")} was signed for the previous CSR. Sign the output ${nameOutput("request")}, and use its certificate.`,
             );
     });
 }
@@ -167,7 +168,7 @@ async function lookUpChains(
         const chains = chooseChains(storedIssuers, validated);
         if (storedIssuers.length > 0 && chains[validated.name] === undefined)
             warn(
-                `The mount "${backend}" lacks a certificate of \`signed\`, for example after a restore. Import the certificates again: run \`pulumi up\` with \`--replace\` for each of the two SecretBackendIntermediateSetSigned resources.`,
+                `The mount "${backend}" lacks a certificate of ${nameArgument("signed")}, for example after a restore. Import the certificates again: run \`pulumi up\` with \`--replace\` for each of the two SecretBackendIntermediateSetSigned resources.`,
             );
         return { digest, chains };
     } catch (error) {

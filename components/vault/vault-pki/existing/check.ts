@@ -13,6 +13,7 @@ import type { LastUpdate } from "../last-update";
 import { APP_ROLE_PROPERTIES } from "../schema";
 import type { TakeoverPlan } from "../transforms";
 import { locatePage } from "../../../../provider/shared/manual";
+import { nameArgument, nameOutput } from "../../../../provider/shared/text/naming";
 import { claimDefaultIssuer } from "./default-issuer";
 import { claimMount, describeMounts, type ImportClaim } from "./mounts";
 import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
@@ -74,7 +75,7 @@ async function assertMountExists({ lookups, settings: { mount } }: Survey): Prom
     throw invalidInput(
         "signed.issuer",
         `The certificate is for a key that Vault does not have, because the mount "${mount}" is new.`,
-        "Keep the deployed `mount`, if there is one. For a new CA, which issues nothing until it is signed, run `pulumi up` once without the certificate and with `keepSigned: false`, and sign the CSR in the output `request`.",
+        `Keep the deployed ${nameArgument("mount")}, if there is one. For a new CA, which issues nothing until it is signed, run \`pulumi up\` once without the certificate and with ${nameArgument("keepSigned", "false")}, and sign the CSR in the output ${nameOutput("request")}.`,
     );
 }
 
@@ -86,7 +87,7 @@ function claimRole(survey: Survey): readonly ImportClaim[] {
             what: `The role "${role}" of the mount "${mount}"`,
             property: "role",
             ...(survey.stored.mount !== mount && {
-                alternative: "set another `mount`, or another `role` if the mount is this component's",
+                alternative: `set another ${nameArgument("mount")}, or another ${nameArgument("role")} if the mount is this component's`,
             }),
             find: () => findRole(survey),
         },
@@ -126,7 +127,7 @@ function claimPolicies(survey: Survey): readonly ImportClaim[] {
         .map((policy) => ({
             what: `The policy "${policy.name.toLowerCase()}"`,
             property: policy.property,
-            alternative: `set another \`${policy.property}\`, which the policy is named after, or have its owner rename the policy`,
+            alternative: `set another ${nameArgument(policy.property)}, which the policy is named after, or have its owner rename the policy`,
             find: () => findPolicy(survey, policy),
         }));
 }
@@ -143,13 +144,13 @@ async function warnOfTakeovers(
         (await lookups.findMount("sys/auth", authMount, "approle"))?.owner === undefined
     )
         warn(
-            `Taking over the auth mount "${authMount}", which no VaultPki has marked. A destroy deletes it: if others will use it, set \`enableAuthMount: false\` instead.`,
+            `Taking over the auth mount "${authMount}", which no VaultPki has marked. A destroy deletes it: if others will use it, set ${nameArgument("enableAuthMount", "false")} instead.`,
         );
     if (stored.mount !== mount) return;
     // Releases up to 0.3.0 adopted mounts that were in use. No write depends on this look-up, so it may fail.
     const authorities = await listForeignAuthorities(survey, mount).catch(() => []);
     if (authorities.length > 0)
         warn(
-            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another \`mount\`: see "Give back a PKI mount" in ${locatePage("docs/upgrade.md")}.`,
+            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another ${nameArgument("mount")}: see "Give back a PKI mount" in ${locatePage("docs/upgrade.md")}.`,
         );
 }

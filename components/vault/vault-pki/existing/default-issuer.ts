@@ -8,9 +8,11 @@ import { formatContents } from "../../ownership/decision";
 import { deriveIssuerName } from "../authority/issuer";
 import { readChildText } from "./objects";
 import { describeAll, hasAuthority, isOwnKey, listForeignRoles, type Survey } from "./survey";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
-export const OTHER_MOUNT =
-    "set another `mount`, or use CertIssuers alone to get certificates from the existing CA";
+export function suggestOtherMount(): string {
+    return `set another ${nameArgument("mount")}, or use CertIssuers alone to get certificates from the existing CA`;
+}
 
 const roleSchema = z.object({ issuer_ref: z.string() });
 
@@ -33,7 +35,7 @@ export async function claimDefaultIssuer(
     const ofOthers: Claim = {
         what,
         property: "mount",
-        alternative: `${OTHER_MOUNT}. To share the mount, its other users must name their issuer in each role's \`issuer_ref\`, and make this component's the default`,
+        alternative: `${suggestOtherMount()}. To share the mount, its other users must name their issuer in each role's \`issuer_ref\`, and make this component's the default`,
         async find() {
             const current = await findDefault();
             // An issuer without a key, such as an imported root, signs for nobody.
@@ -60,7 +62,7 @@ export async function claimDefaultIssuer(
             const name = current.issuer_name || current.issuer_id;
             if (!keepsRoot)
                 return {
-                    obstacle: `is "${name}". It also signs for ${roles}, which \`signed\` would move to another root`,
+                    obstacle: `is "${name}". It also signs for ${roles}, which ${nameArgument("signed")} would move to another root`,
                 };
             warn(
                 `The new issuer, which has the same root, will also sign for ${roles}. To keep a role on today's issuer: \`bao patch ${mount}/roles/<name> issuer_ref=${name}\`.`,

@@ -3,9 +3,10 @@ import type { Claim } from "../../ownership/claims";
 import { findDeletionObstacle } from "../../ownership/retention";
 import type { LastUpdate } from "../last-update";
 import { findCanary } from "../schema";
-import { OTHER_MOUNT } from "./default-issuer";
+import { suggestOtherMount } from "./default-issuer";
 import { findAuthMount, findCanaryMount, findPkiMount, type Survey } from "./survey";
 import { listForeignAppRoles, listForeignEntries, listForeignPkiContents } from "./survey";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 export type MountKey = "mount" | "authMount" | "canaryMount";
 
@@ -45,9 +46,8 @@ export function describeMounts(survey: Survey, lastUpdate: LastUpdate): readonly
             isKeptIfReplaced: settings.keepOnDestroy && lastUpdate.keepOnDestroy === true,
             find: () => findPkiMount(survey),
             listForeign: (path) => listForeignPkiContents(survey, path),
-            alternative: OTHER_MOUNT,
-            wayToShare:
-                "deploy once with `keepOnDestroy: true` and this `mount`. A later update can change `mount`",
+            alternative: suggestOtherMount(),
+            wayToShare: `deploy once with ${nameArgument("keepOnDestroy", "true")} and this ${nameArgument("mount")}. A later update can change ${nameArgument("mount")}`,
         },
         {
             key: "authMount",
@@ -57,10 +57,8 @@ export function describeMounts(survey: Survey, lastUpdate: LastUpdate): readonly
             isKept: !settings.enableAuthMount,
             find: () => findAuthMount(survey),
             listForeign: (path) => listForeignAppRoles(survey, path),
-            alternative:
-                "set another `authMount`, or `enableAuthMount: false` to share an existing AppRole mount",
-            wayToShare:
-                "set `enableAuthMount: false`, which leaves the mount where it is, and enable any new `authMount` yourself",
+            alternative: `set another ${nameArgument("authMount")}, or ${nameArgument("enableAuthMount", "false")} to share an existing AppRole mount`,
+            wayToShare: `set ${nameArgument("enableAuthMount", "false")}, which leaves the mount where it is, and enable any new ${nameArgument("authMount")} yourself`,
         },
         {
             key: "canaryMount",
@@ -70,7 +68,7 @@ export function describeMounts(survey: Survey, lastUpdate: LastUpdate): readonly
             isKept: false,
             find: (path) => findCanaryMount(survey, path),
             listForeign: (path) => listForeignEntries(survey, path),
-            alternative: `set another \`${canaryProperty}\``,
+            alternative: `set another ${nameArgument(canaryProperty)}`,
             wayToShare: "move those entries to another mount",
         },
     ];

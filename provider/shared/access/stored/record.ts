@@ -5,6 +5,7 @@ import { tryParseJson } from "../../json";
 import { expirySchema, markSecretEntries, type Access, type Expiry } from "../gate";
 import { settingSchema } from "../unchecked";
 import { storedGateSchema, toStoredGate } from "./gates";
+import { nameArgument, nameOutput } from "../../text/naming";
 
 /** Returns JSON text, because Pulumi is slow at many small values, and indents each of them in the state. */
 export function serializeAccess({ gates, expiries }: Access): string {
@@ -97,5 +98,16 @@ function upgradeExpiry(expiry: Expiry): Expiry {
         ...(expiry.renewal.startsWith("Set a later `expiry-time`") && { afterExpiry: EXPIRED_SSH_STEP }),
         ...(appRole !== undefined && { ends: { appRole } }),
         ...expiry,
+        renewal: upgradeStep(expiry.renewal),
+        ...(expiry.afterExpiry !== undefined && { afterExpiry: upgradeStep(expiry.afterExpiry) }),
     };
+}
+
+/** The names in the steps that releases up to 0.6.0 stored for a ProductionVault's parts, all in the parts' own words. */
+const PART_NAMES = /`(signed\.\w+|tls\.certificate|generation|\w+\.secretIdGeneration)(?:: (\d+))?`/g;
+
+function upgradeStep(step: string): string {
+    return step
+        .replace(PART_NAMES, (_code, path: string, value?: string) => nameArgument(path, value))
+        .replace("the output `request`", `the output ${nameOutput("request")}`);
 }

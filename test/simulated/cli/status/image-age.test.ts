@@ -52,11 +52,15 @@ test("asks for attention after 90 days, until the nodes run a newer image", asyn
     const state = await up(OLD);
     expect(assess(state, "2026-04-01").line).toBe("ok: The nodes' image is 90 days old (2026-01-01). ");
     expect(assess(state, "2026-04-02").line).toMatch(/^attention: .* 91 days .* Set `image.id`/);
-    const nested = state.replaceAll(
-        "::portcullis:index:VaultCluster",
-        "::portcullis:index:ProductionVault$portcullis:index:VaultCluster",
+    const { deployment } = JSON.parse(state) as { deployment: { resources: { urn: string }[] } };
+    const type = "portcullis:index:VaultCluster";
+    const parentType = "portcullis:index:ProductionVault";
+    const cluster = deployment.resources.find(({ urn }) => urn.includes(`::${type}::`));
+    const parent = { urn: cluster?.urn.replace(type, parentType), type: parentType };
+    const nested = JSON.stringify({ deployment: { resources: [parent, ...deployment.resources] } });
+    expect(assess(nested.replaceAll(`::${type}`, `::${parentType}$${type}`)).line).toContain(
+        "`cluster.image.id`",
     );
-    expect(assess(nested).line).toContain("`cluster.image.id`");
     expect(assess(state, "2025-12-01").line).toMatch(/^unknown/);
     expect(formatMetrics([assess(state).report])).toMatch(
         /finding_timestamp_seconds.*topic="image"} 1767225600\n/,

@@ -3,7 +3,8 @@ import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { UNKNOWN } from "../../../../provider/engine/resource";
-import { fromEngine, createProvider, toEngine, type ReadConfig } from "../../../../provider/engine/serve";
+import { createProvider, type ReadConfig } from "../../../../provider/engine/serve";
+import { fromEngine, toEngine } from "../../../../provider/engine/unknown-sentinels";
 import { PROVIDER, rejection, served, typeWith, UNKNOWN_TEXT, type Bag } from "./serve-fixture";
 
 /** How the engine writes values that are not known yet: for a bool, a number, a text, a list, an asset, an archive, an object. */

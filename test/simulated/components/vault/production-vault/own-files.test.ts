@@ -2,9 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
-import { describeArgs } from "../../../../../components/shared/arguments/validate-args";
 import { encryptPrivateKey } from "../../../../../provider/pki/x509/keys";
-import { rewordForPart } from "../../../../../provider/shared/text/production-terms";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { OfflineAuthority, ProductionVault, VaultPki } from "../../../../../sdk/vault";
 import { certified, makeTiers, SERVER_NAMES, type Tiers } from "../../../../support/pki/tiers";
@@ -183,14 +181,4 @@ test(
         expect(printed).not.toContain('remove "ben"');
     },
     LIMIT,
-);
-
-test.each(["authority", "cluster", "initialization", "issuer", "access"] as const)(
-    "no top-level argument is placed under %s",
-    (part) => {
-        const text = Object.keys(describeArgs("ProductionVault").of)
-            .map((name) => `\`${name}\``)
-            .join();
-        expect(rewordForPart(text, part)).toBe(text);
-    },
 );
