@@ -5,9 +5,21 @@
 import { z } from "zod";
 import { isSameJson } from "../engine/changes";
 import { listedCertificateSchema, type CertificateList } from "../pki/clients/history";
+import { BY_KEY_ALONE, EVERYBODY } from "../shared/access/table";
+import { ANY_IPV4 } from "../shared/ranges";
 import { optionalExpiration } from "./dates";
 import { accessSummarySchema, listHolders, type AccessSummary } from "./plan/access-summary";
+import {
+    describeAuthorities,
+    describeMissingAuthority,
+    readPlannedRules,
+    toDefaultRule,
+    type Authorities,
+    type ComparedRule,
+    type PlannedRules,
+} from "./plan/planned-rules";
 import { accountRecordSchema, ownedKeySchema } from "./policy/account-record";
+import { isSameSet } from "./rule/rule-equality";
 
 type Properties = Readonly<Record<string, unknown>>;
 
@@ -52,7 +64,6 @@ const listSchema = z.array(listedCertificateSchema).optional();
 const { shape } = accessSummarySchema;
 const planSchema = z.object({
     holders: shape.holders.optional(),
-    opens: shape.opens.catch([]),
     left: shape.left.catch([]),
     authorities: shape.authorities.catch({}),
     onlyClients: z.boolean().nullable().catch(null),
@@ -68,8 +79,6 @@ export interface StoredPlan extends AccessSummary {
     readonly refusedSince: Readonly<Record<string, string>>;
     /** Null for as long as the rules are those of 0.2.0 or earlier, which admit any common name by default. */
     readonly onlyClients: boolean | null;
-    /** Before 0.6.0, `opens` said neither which CA a row is for, nor whether a rule admits any common name. */
-    readonly hasCompleteRows: boolean;
 }
 
 /** Upgrades an ApiAccessPlan's inputs or state. One of 0.1.0 has no summary, and becomes null like a new one. */
@@ -77,9 +86,77 @@ export const storedPlanSchema = planSchema.transform((plan): StoredPlan | null =
     const { holders, secretSummary, ...rest } = plan;
     if (holders === undefined) return null;
     const certificateList = secretSummary?.certificateList ?? plan.certificateList ?? null;
-    const hasCompleteRows = plan.opens.some(({ authority }) => authority !== undefined);
-    return { ...rest, holders, certificateList, hasCompleteRows };
+    return { ...rest, holders, certificateList };
 });
+
+const rowsSchema = z.array(z.object({ who: z.string(), how: z.string(), authority: z.string().optional() }));
+const planRulesSchema = z.object({
+    rules: z.unknown().optional(),
+    stays: z.array(z.string()).catch([]),
+    opens: rowsSchema.catch([]),
+});
+
+/** Reads the rules that a plan outside AccountMfa has stored, and their CAs. Up to 0.6.0, it stored a table's rows. */
+export function readPlanRules(
+    oldInputs: unknown,
+    plan: StoredPlan,
+    planned: PlannedRules,
+): { readonly rules: readonly ComparedRule[]; readonly authorities: Authorities } {
+    const { rules: declared, stays, opens } = planRulesSchema.parse(oldInputs);
+    if (declared === undefined) return convertRows(opens, plan, planned);
+    const { rules, pems } = readPlannedRules(declared);
+    return { rules: [...rules, ...stays.map(toDefaultRule)], authorities: describeAuthorities(pems) };
+}
+
+/** Turns each row into a rule. A row of 0.6.0 has the key of its CA. An earlier one is for any CA of the plan. */
+function convertRows(rows: z.output<typeof rowsSchema>, plan: StoredPlan, planned: PlannedRules) {
+    const current = describeAuthorities(planned.pems);
+    const keys = new Set(rows.flatMap(({ authority }) => authority ?? []));
+    // Only its name shows that a planned CA is the renewal of a stored one, unless the rows have keys.
+    const findRenewal = (name: string) =>
+        [...current.values()].find((each) => each.name === name && (keys.size === 0 || keys.has(each.key)));
+    const authorities = new Map(
+        Object.entries(plan.authorities).map(([id, name]) => [
+            id,
+            current.get(id) ?? findRenewal(name) ?? describeMissingAuthority(id, name),
+        ]),
+    );
+    const findCaIds = (key: string | undefined): readonly string[] => {
+        const own = [...authorities].filter(([, each]) => key === undefined || each.key === key);
+        const missing = [...authorities].filter(([id, each]) => each.key === id);
+        return (own.length > 0 ? own : missing).map(([id]) => id);
+    };
+    const names = new Map(plan.holders.map(({ name, commonName }) => [name, commonName]));
+    const rules = rows.map(({ who, how, authority }): ComparedRule => {
+        if (how === BY_KEY_ALONE) return toDefaultRule(who);
+        if (how.startsWith(BY_KEY_ALONE)) {
+            const name = how.slice(`${BY_KEY_ALONE} (`.length, -1);
+            return { name, caIds: [], cns: [], ipRanges: [who === EVERYBODY ? ANY_IPV4 : who] };
+        }
+        const from = how.slice(how.lastIndexOf(", from ") + ", from ".length);
+        const isHolder = how.startsWith("with their");
+        const cns = isHolder ? [names.get(who) ?? who] : who === "anyone" ? [] : [who];
+        return {
+            name: who,
+            caIds: findCaIds(authority),
+            cns,
+            ipRanges: from === "anywhere" ? [] : from.split(", "),
+        };
+    });
+    // Before 0.6.0, a rule for any common name had only its holders' rows. If a planned one agrees with those, it was there.
+    const hadRows = ({ cns, ipRanges }: ComparedRule): boolean =>
+        cns.length === 0 &&
+        [...names.values()].every((name) =>
+            rules.some((rule) => rule.cns.includes(name) && isSameSet(rule.ipRanges, ipRanges)),
+        );
+    const assumed = (keys.size > 0 ? [] : planned.rules.filter(hadRows)).map((rule) => ({
+        ...rule,
+        caIds: [...authorities].flatMap(([id, { key }]) =>
+            rule.caIds.some((caId) => current.get(caId)?.key === key) ? id : [],
+        ),
+    }));
+    return { rules: [...rules, ...assumed.filter(({ caIds }) => caIds.length > 0)], authorities };
+}
 
 /** @param authorityPems the possible issuers, which `holders` names only by their fingerprints */
 export function readPlanList(plan: StoredPlan, authorityPems: readonly string[]): CertificateList {

@@ -8,7 +8,7 @@ import type {
     PolicyReport,
     RuleReport,
 } from "../explain/report";
-import { formatAccountLine } from "../../../provider/shared/access/account-line";
+import { formatAccount } from "../../../provider/outscale/binding/account-heading";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { formatColumns, type StyledCell } from "../../shared/terminal/columns";
 import { buildCallerRows, CALL_LOG_NOTE } from "./calls-text";
@@ -140,12 +140,15 @@ function buildCertificateRows(
 ): Rows {
     const names = new Set(identities.map(({ name }) => name));
     const rows = certificates
-        .filter(({ holder, status, by }) => by.length > 0 && (status !== "current" || !names.has(holder)))
-        .map(({ holder, status, serialNumber, notAfter, by }) => [
+        .filter(({ by, undetermined }) => by.length + undetermined.length > 0)
+        .filter(({ holder, status }) => status !== "current" || !names.has(holder))
+        .map(({ holder, status, serialNumber, notAfter, by, undetermined }) => [
             holder,
             shortenSerial(serialNumber ?? "-"),
             STATUS_LABELS[status],
-            `until ${notAfter.slice(0, 10)}, by ${formatIds(by)}`,
+            by.length > 0
+                ? `until ${notAfter.slice(0, 10)}, by ${formatIds(by)}`
+                : `undetermined: only if the unknown CA of ${formatIds(undetermined)} issued it`,
         ]);
     const omitted = rows.length - limits.names;
     return omitted > 0
@@ -157,7 +160,7 @@ function buildAccountRows({ account }: AccessReport): Rows {
     if (account === undefined || (account.id ?? account.region) === null) return [];
     const { id, region, keySource } = account;
     const origin = region === null ? undefined : { region, keySource: keySource ?? undefined };
-    return [[formatAccountLine(id ?? "unknown", origin).trim()]];
+    return [[`(${formatAccount(id ?? "unknown", origin)})`]];
 }
 
 function buildIdentityRows(report: AccessReport, { formatIds, paintVerdict }: RenderContext): Rows {

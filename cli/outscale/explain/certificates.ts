@@ -3,7 +3,7 @@ import type { StoredResource } from "../../../provider/engine/stored-resources";
 import { acceptsCertificate } from "../../../provider/outscale/certificates/admission";
 import { toAccountAccess } from "../../../provider/outscale/lockout/account-access";
 import { readAccounts } from "../../../provider/outscale/stored-access/read-accounts";
-import { hasExpired, readAuthorityId } from "../../../provider/pki/clients/history";
+import { hasExpired, readAuthorityId, type ListedCertificate } from "../../../provider/pki/clients/history";
 import { readIssuedCertificates } from "../../../provider/pki/clients/stored-clients";
 import { readValidityPeriod } from "../../../provider/pki/x509/chain";
 import type { AccountSnapshot } from "./explain";
@@ -28,6 +28,16 @@ export function explainCertificates(
             )
             .map(({ certificatePem: pem }) => (pem === undefined ? undefined : readAuthorityId(pem))),
     }));
+    const decide = (item: ListedCertificate): Pick<CertificateReport, "by" | "undetermined"> => {
+        const possible = rules.filter((rule) => acceptsCertificate(rule, item));
+        const certain = possible.filter((rule) =>
+            acceptsCertificate({ ...rule, issuers: rule.issuers.filter((id) => id !== undefined) }, item),
+        );
+        return {
+            by: certain.map(({ id }) => id),
+            undetermined: possible.filter((rule) => !certain.includes(rule)).map(({ id }) => id),
+        };
+    };
     // Each account lists the stack's other clients too.
     const unique = new Map(
         accounts
@@ -42,7 +52,7 @@ export function explainCertificates(
             keyFingerprint: item.keyFingerprint || null,
             notAfter: item.notAfter,
             status: item.status,
-            by: rules.filter((rule) => acceptsCertificate(rule, item)).map(({ id }) => id),
+            ...decide(item),
         }));
     const isIncomplete = [...issued.unread, ...accounts.flatMap(({ parts }) => parts)].some(
         ({ unread }) => unread !== undefined,

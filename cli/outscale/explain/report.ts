@@ -42,6 +42,8 @@ export interface CertificateReport {
     readonly status: "current" | "earlier" | "removed";
     /** The ids of the rules that accept it, from their addresses. */
     readonly by: readonly string[];
+    /** The ids of the rules that accept it only if it is from a CA whose certificate is not known. */
+    readonly undetermined: readonly string[];
 }
 
 /** The account that a report is about. A value that is not known is null. */

@@ -14,10 +14,9 @@ import { readIssuedCertificates } from "../../../provider/pki/clients/stored-cli
 import { fingerprintKey } from "../../../provider/pki/valid-certificates";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
-import { formatHeading, formatSignedRows } from "../../../provider/shared/access/table";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
-import { inform } from "../../shared/warn";
+import { report } from "../../shared/warn";
 import { listGenerations } from "./authority";
 import { isSessionDeployed } from "./outputs/pending-session";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";
@@ -44,16 +43,10 @@ export function reportCredentialChanges(
             ...(await listAuthorityChanges(setup, deployed, saved)),
             ...(children.length === 0 ? [] : await listSessionChanges(setup, children, deployed)),
         ];
-        const listRows = (kind: "loss" | "gain") =>
-            changes.flatMap(({ who, [kind]: how }) => (how === undefined ? [] : { who, how }));
-        const [losses, gains] = [listRows("loss"), listRows("gain")];
-        if (losses.length + gains.length === 0) return;
-        const counts = { losses: losses.length, gains: new Set(gains.map(({ who }) => who)).size };
-        const heading = formatHeading("the account, by key or certificate", counts);
-        inform(
-            [heading, ...formatSignedRows("-", losses), ...formatSignedRows("+", gains)].join("\n"),
-            setup.parent,
-        );
+        const listRows = (sign: "-" | "+", kind: "loss" | "gain") =>
+            changes.flatMap(({ who, [kind]: how }) => (how === undefined ? [] : { sign, who, how }));
+        const rows = [...listRows("-", "loss"), ...listRows("+", "gain")];
+        report({ title: "the account, by key or certificate", rows }, setup.parent);
     });
 }
 

@@ -1,5 +1,4 @@
 /** Names the account of a run in the tables of who gets in. The key's source is only printed: colleagues' differ. */
-import { formatAccountLine } from "../../shared/access/account-line";
 import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import type { ClientCertificate } from "../api/client";
 import { getRunState } from "../run-state";
@@ -10,10 +9,20 @@ import { isRealAccountId, readAccountId } from "./verify-account";
 export function describeAccount(context: ApiContext): string | undefined {
     const { accountId, evidence } = getRunState(context);
     const origin = connectIfPossible(context)?.origin;
-    if (isRealAccountId(accountId)) return formatAccountLine(accountId, origin);
+    if (isRealAccountId(accountId)) return formatAccount(accountId, origin);
     const recordedId = evidence.map((each) => each.accountId).find(isRealAccountId);
-    if (recordedId !== undefined) return formatAccountLine(`${recordedId} according to the state`, origin);
-    return origin && formatAccountLine("unknown", origin);
+    if (recordedId !== undefined) return formatAccount(`${recordedId} according to the state`, origin);
+    return origin && formatAccount("unknown", origin);
+}
+
+/** @param origin its `keySource` completes "key from …", such as `OSC_ACCESS_KEY` */
+export function formatAccount(
+    account: string,
+    origin: { readonly region: string; readonly keySource?: string | undefined } | undefined,
+): string {
+    const region = origin === undefined ? "" : `, region ${origin.region}`;
+    const key = origin?.keySource === undefined ? "" : `, key from ${origin.keySource}`;
+    return `account ${account}${region}${key}`;
 }
 
 /** Asks for the account's id. A failure is left to the resources that need the account. */

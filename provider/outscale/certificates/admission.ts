@@ -10,12 +10,44 @@ export interface CertificateRule {
     readonly ipRanges: readonly string[];
 }
 
+/** A rule as the account or a state has it. */
+export interface NamedRule {
+    readonly name: string;
+    readonly caIds: readonly string[];
+    readonly cns: readonly string[];
+    readonly ipRanges: readonly string[];
+}
+
+export interface NamedAuthority {
+    /** Its common name. */
+    readonly name: string;
+    /** Its key identifier. */
+    readonly id: string | undefined;
+}
+
+/** @param otherIssuers those whom a CA that is not among the `authorities` may stand for. Default: any. */
+export function toCertificateRule(
+    { caIds, cns, ipRanges }: NamedRule,
+    authorities: ReadonlyMap<string, NamedAuthority>,
+    otherIssuers?: readonly string[],
+): CertificateRule {
+    const listIssuers = (id: string) =>
+        authorities.has(id) || otherIssuers === undefined ? [authorities.get(id)?.id] : [id, ...otherIssuers];
+    return { issuers: caIds.flatMap(listIssuers), cns, ipRanges };
+}
+
+/** A common name that no rule lists, because no certificate may have a control character in it. */
+export const UNLISTED_NAME = "\0";
+
 type NamedCertificate = Pick<ListedCertificate, "issuer" | "commonName">;
 
-/** Asks `decideAccess` about a certificate of which only the names are known. What is not known counts as a match. */
+/**
+ * Asks `decideAccess` about a certificate of which only the names are known. What is not known counts as a match.
+ * @param certificate undefined for an access key alone
+ */
 export function admitsFrom(
     rules: readonly CertificateRule[],
-    { issuer, commonName }: NamedCertificate,
+    certificate: NamedCertificate | undefined,
     sourceIp?: string,
 ): boolean {
     const named = rules.map((rule) => ({
@@ -23,7 +55,12 @@ export function admitsFrom(
         id: "",
         authorities: rule.issuers.map((id = "") => ({ id })),
     }));
-    const identity = { name: "", sourceIp, plannedName: commonName, plannedIssuer: issuer };
+    const identity = {
+        name: "",
+        sourceIp,
+        plannedName: certificate?.commonName,
+        plannedIssuer: certificate?.issuer,
+    };
     return decideAccess(named, identity, new Date(0)).verdict === "admitted";
 }
 

@@ -2,45 +2,41 @@
 import {
     groupByHolder,
     hasExpired,
-    isSameCertificate,
     type CertificateList,
     type ListedCertificate,
 } from "../../pki/clients/history";
 import { formatParagraph, formatRows } from "../../shared/access/table";
-import { acceptsCertificate, planEndings, type AuthorityKind, type CertificateRule } from "./admission";
+import { joinNames } from "../../shared/text/join-names";
+import { planEndings, type AuthorityKind, type CertificateRule } from "./admission";
 import { isKeyInUse } from "./expiries";
 
 const MAX_DATES = 4;
 
-/** @param unmanaged the account's rules that the program does not manage */
+/** @param findOtherRules names the rules that admit a certificate, and that the program does not manage */
 export function describeEarlierAccess(
-    {
-        list,
-        rules,
-        departed,
-    }: Record<"list" | "departed", CertificateList> & { readonly rules: readonly CertificateRule[] },
-    unmanaged: readonly CertificateRule[],
+    list: CertificateList,
+    rules: readonly CertificateRule[],
+    findOtherRules: (certificate: ListedCertificate) => readonly string[],
     kind: AuthorityKind,
     now: Date,
-): Record<"leavers" | "lines", readonly string[]> {
+): readonly string[] {
     const histories = groupByHolder(list);
-    const isUnmanaged = (item: ListedCertificate): boolean =>
-        unmanaged.some((rule) => acceptsCertificate(rule, item));
     const admitted = list.filter(
         (item) =>
             item.status !== "current" &&
             !hasExpired(item, now) &&
-            (item.isRefused !== true || isUnmanaged(item)),
+            (item.isRefused !== true || findOtherRules(item).length > 0),
     );
     const describeEnding = planEndings(list, rules, kind);
     const describeStep = (item: ListedCertificate): string => {
         if (isKeyInUse(item, histories.get(item.holder) ?? []))
             return "The current certificate has the same key.";
+        const others = findOtherRules(item);
         const steps = [
             ...(item.isRefused === true ? [] : [describeEnding(item)]),
-            ...(isUnmanaged(item)
-                ? ["delete the rule that admits it, which this program does not manage"]
-                : []),
+            ...(others.length === 0
+                ? []
+                : [`narrow or delete ${joinNames(others)}, which this program does not manage`]),
         ];
         return `To remove this access ${item.status === "removed" ? "now" : "sooner"}, ${steps.join(". Also ")}.`;
     };
@@ -54,30 +50,17 @@ export function describeEarlierAccess(
     };
     const hasLeft = ({ holder }: ListedCertificate): boolean =>
         histories.get(holder)?.at(-1)?.status !== "current";
-    const leavers = admitted.filter(hasLeft);
-    // A renamed client's certificate is listed under the new name, and the former name has lost nothing.
-    const renamed = departed.filter((old) =>
-        admitted.some(
-            (item) =>
-                item.status === "earlier" &&
-                item.commonName === old.commonName &&
-                isSameCertificate(item, { ...old, holder: item.holder }),
+    return [
+        ...formatGroups("Removed from the program, but still admitted:", admitted.filter(hasLeft)),
+        ...formatGroups(
+            "Still admitted with certificates from before their removal:",
+            admitted.filter((item) => item.status === "removed" && !hasLeft(item)),
         ),
-    );
-    return {
-        leavers: [...leavers, ...renamed].map(({ holder }) => holder),
-        lines: [
-            ...formatGroups("Removed from the program, but still admitted:", leavers),
-            ...formatGroups(
-                "Still admitted with certificates from before their removal:",
-                admitted.filter((item) => item.status === "removed" && !hasLeft(item)),
-            ),
-            ...formatGroups(
-                "Still admitted with their earlier certificates:",
-                admitted.filter(({ status }) => status === "earlier"),
-            ),
-        ],
-    };
+        ...formatGroups(
+            "Still admitted with their earlier certificates:",
+            admitted.filter(({ status }) => status === "earlier"),
+        ),
+    ];
 }
 
 function formatEnds(items: CertificateList): readonly string[] {

@@ -11,6 +11,7 @@ import {
     type ListedCertificate,
 } from "../../pki/clients/history";
 import { shortenSerial } from "../../pki/valid-certificates";
+import type { AccessResult } from "../../shared/access/result";
 import {
     formatField,
     formatParagraph,
@@ -30,19 +31,19 @@ import type { UpdatedList } from "./update-list";
 const ALL_SERIALS = "`portcullis status --details` lists them all.";
 
 /** Returns undefined if the update issues nothing. */
-export function formatHandoverNotice(
+export function describeHandovers(
     { list, recipients, given }: UpdatedList,
     now: Date,
-): string | undefined {
+): AccessResult | undefined {
     const rows = [...groupByHolder(list)].flatMap(([who, history]) => {
         const [current, earlier] = [history.at(-1), findDeadline(history, now)];
         if (current === undefined || !recipients.has(who) || current.inUse === true) return [];
-        if (earlier === undefined)
-            return given.has(who) ? [] : [{ who, how: "before their first call", serial: "", isFirst: true }];
-        return [{ who, how: formatDeadline(earlier, now), serial: current.serialNumber, isFirst: false }];
+        return earlier === undefined && given.has(who)
+            ? []
+            : [{ who, earlier, serial: current.serialNumber }];
     });
     if (rows.length === 0) return undefined;
-    const toConfirm = rows.filter(({ isFirst }) => !isFirst);
+    const toConfirm = rows.filter(({ earlier }) => earlier !== undefined);
     const values = toConfirm
         .filter(({ serial }) => serial !== "")
         .map(({ who, serial }) => `  ${who}: ${formatConfirmation(serial)}`);
@@ -56,33 +57,37 @@ export function formatHandoverNotice(
                       ? [`  and ${values.length - MAX_NAMES} more: ${ALL_SERIALS}`]
                       : []),
               ];
-    return [
-        ...formatSection(HANDOVER_HEADING, limitDeadlines(rows)),
-        ...(toConfirm.length === 0 ? [] : confirmation),
-    ].join("\n");
+    const sharedDay = findSharedDeadline(
+        toConfirm.flatMap(({ earlier }) => earlier ?? []),
+        now,
+    );
+    const entries = rows.map(({ who, earlier }) => ({ who, how: formatDeadline(earlier, sharedDay, now) }));
+    return {
+        notes: [...formatSection(HANDOVER_HEADING, entries), ...(toConfirm.length === 0 ? [] : confirmation)],
+    };
 }
 
-function formatDeadline(earlier: ListedCertificate, now: Date): string {
+function formatDeadline(
+    earlier: ListedCertificate | undefined,
+    sharedDay: string | undefined,
+    now: Date,
+): string {
+    if (earlier === undefined) return "before their first call";
     const day = earlier.notAfter.slice(0, 10);
     if (hasExpired(earlier, now)) return `now: the earlier one expired on ${day}`;
-    return earlier.isRefused === true
-        ? "now: no rule admits the earlier one"
+    if (earlier.isRefused === true) return "now: no rule admits the earlier one";
+    return sharedDay !== undefined && day >= sharedDay
+        ? `before ${sharedDay}, when the first of theirs expires`
         : `before ${day}, when the earlier one expires`;
 }
 
 const MAX_DEADLINES = 4;
 
 /** Clients who joined on different days have different deadlines. The later ones share the earliest among them. */
-function limitDeadlines(rows: readonly { readonly who: string; readonly how: string }[]) {
-    const later = [...new Set(rows.map(({ how }) => how))]
-        .filter((how) => /^before \d/.test(how))
-        .sort()
-        .slice(MAX_DEADLINES - 1);
-    const shared = later.length > 1 ? later[0]?.replace("the earlier one", "the first of theirs") : undefined;
-    return rows.map(({ who, how }) => ({
-        who,
-        how: shared !== undefined && later.includes(how) ? shared : how,
-    }));
+function findSharedDeadline(earlier: CertificateList, now: Date): string | undefined {
+    const working = earlier.filter((item) => item.isRefused !== true && !hasExpired(item, now));
+    const days = [...new Set(working.map(({ notAfter }) => notAfter.slice(0, 10)))].sort();
+    return days.length > MAX_DEADLINES ? days[MAX_DEADLINES - 1] : undefined;
 }
 
 const identitySchema = z.object({ name: z.string(), sourceIp: z.string().default(ANY_IPV4) });

@@ -40,7 +40,7 @@ const ruleSchema = z.object({
 });
 
 /** Stands for the key identifier of a generation that the previewed update will create. */
-const NEW_GENERATION = "new";
+export const NEW_GENERATION = "new";
 
 export function toCertificateRules(rules: unknown, isMade = false): readonly CertificateRule[] {
     const unknownId = isMade ? NEW_GENERATION : undefined;
@@ -72,8 +72,6 @@ export interface UpdatedList {
     readonly recipients: ReadonlySet<string>;
     /** The clients whose certificates were issued elsewhere. */
     readonly given: ReadonlySet<string>;
-    /** The last certificates of the clients whom this update removes or renames, under their former names. */
-    readonly departed: CertificateList;
 }
 
 export function updateCertificateList(sources: ListSources, context: ApiContext): UpdatedList {
@@ -127,9 +125,6 @@ export function updateCertificateList(sources: ListSources, context: ApiContext)
     return {
         list,
         rules,
-        departed: [...leavers, ...finished].filter(
-            ({ status, holder }) => status === "current" && !histories.has(holder),
-        ),
         recipients: new Set([
             ...unannounced.map(({ holder }) => holder),
             ...clients.filter(({ name }) => findStored(name)?.isKept === false).map(({ name }) => name),

@@ -45,7 +45,7 @@ export interface Identity {
     /** The client certificate that the caller presents. Default: none. */
     readonly certificatePem?: string | undefined;
     /** The common name of a certificate that is still to be issued, and is taken on trust. "" matches any. */
-    readonly plannedName?: string;
+    readonly plannedName?: string | undefined;
     /** The `id` of that certificate's authority. Default: any. An authority whose `id` is "" matches too. */
     readonly plannedIssuer?: string | undefined;
 }

@@ -2,31 +2,34 @@
  * Describes who gains and loses access in a run of the AccountMfa component. Compares the planned rules with the live
  * account or, offline, with the outputs that the component saved in its last finished deployment.
  */
-import { toAccessRule, type ApiRule } from "../lockout/account-access";
+import type { UncheckedInputs } from "../../engine/resource";
+import { hasExpired, type CertificateList } from "../../pki/clients/history";
+import { readValidityPeriod } from "../../pki/x509/chain";
+import { fingerprintSha1 } from "../../pki/x509/pem";
+import type { AccessResult } from "../../shared/access/result";
+import { EVERYBODY, formatRows } from "../../shared/access/table";
 import type { Ca } from "../api/objects";
-import { asArray, joinNotes, type CheckedPlan } from "../plan/api-access-plan";
-import { insertAccountLine } from "../../shared/access/account-line";
-import { EVERYBODY, formatSection } from "../../shared/access/table";
+import { admitsFrom, toCertificateRule } from "../certificates/admission";
+import type { UnconfirmedLoss } from "../certificates/handover";
+import { NEW_GENERATION, type UpdatedList } from "../certificates/update-list";
+import { toAccessRule, type ApiRule } from "../lockout/account-access";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
-import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
-import { isSameApiRule } from "../rule/rule-criteria";
-import { listHolders, type AccessSummary } from "../plan/access-summary";
-import { findGains, formatAccessTable } from "../plan/access-table";
+import { compareAccess } from "../plan/access-table";
+import type { CheckedPlan } from "../plan/api-access-plan";
+import type { Comparison, OtherRule } from "../plan/callers";
 import {
-    describeAccess,
     describeAuthorities,
+    describeMissingAuthority,
+    listUnknownHolders,
     readPlannedRules,
-    type Authorities,
-} from "../plan/planned-entries";
-import { toCertificateRule } from "../stored-access/certificates";
-import type { NamedRule } from "../stored-access/gate";
+    toDefaultRule,
+    type ComparedRule,
+} from "../plan/planned-rules";
+import { matchesCriteria, toApiRule, type RecordedRule } from "../rule/recorded-rule";
+import { isSameApiRule } from "../rule/rule-criteria";
+import { readPlanList, type StoredPlan } from "../upgrade-state";
 import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
-import { hasExpired, type CertificateList } from "../../pki/clients/history";
-import { describeEarlierAccess } from "../certificates/earlier-access";
-import type { UnconfirmedLoss } from "../certificates/handover";
-import type { UpdatedList } from "../certificates/update-list";
-import type { StoredPlan } from "../upgrade-state";
 
 /** The account before the run has changed anything. */
 export interface LiveAccount {
@@ -37,6 +40,7 @@ export interface LiveAccount {
 /** Data from the check of ApiAccessPlan, the child resource that validates the rules before any is changed. */
 export interface PlanSnapshot {
     readonly hints: PlanHints;
+    readonly inputs: UncheckedInputs;
     /** The checked inputs, with the last certificate of each CA that is being renewed. */
     readonly renewed: CheckedPlan;
     /** The access summary in ApiAccessPlan's state. The deployment that stored the summary may have failed. */
@@ -46,153 +50,199 @@ export interface PlanSnapshot {
     readonly deletedDefaultRules: readonly RecordedRule[];
     /** Undefined in a preview without credentials. */
     readonly live: LiveAccount | undefined;
-    /** The line that names the account below a heading. */
-    readonly accountLine: string | undefined;
+    /** Names the account below a heading. */
+    readonly account: string | undefined;
     readonly certificates: UpdatedList;
     readonly unconfirmed: readonly UnconfirmedLoss[];
     readonly footnote: string | undefined;
     readonly now: Date;
 }
 
-export interface AccessChange {
-    /** The full access table; undefined if there is nothing to report. */
-    readonly table: string | undefined;
-    /** A shorter table with only the added access. */
-    readonly additions: string | undefined;
-}
-
-/** The access that exists before the change. */
+/** The account's rules before the change, and the default rules (those that an account comes with) after it. */
 interface Baseline {
-    /** The component's rules, with the fingerprints of their CAs. */
-    readonly managedRules: readonly NamedRule[];
-    /** The callers that the default rules (those that an account comes with) admit before and after the change. */
-    readonly defaultCallers: { readonly before: readonly string[]; readonly after: readonly string[] };
-    readonly unmanagedRules: readonly NamedRule[];
-    /** Descriptions of the unmanaged rules that the user has not acknowledged in `knownRules`. */
-    readonly unknownDescriptions: readonly string[];
+    readonly managed: readonly ComparedRule[];
+    readonly defaults: Record<"before" | "after", readonly ComparedRule[]>;
+    readonly others: readonly OtherRule[];
 }
 
 /** @param managedIds the ids of the rules that the component manages, or is about to delete */
-export function describeAccessChange(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): AccessChange {
-    const { hints, live, savedOutputs, stored, certificates, unconfirmed, now } = snapshot;
-    const baseline = live ? getLiveBaseline(snapshot, live, managedIds) : getOfflineBaseline(snapshot);
-    const { managedRules, defaultCallers, unmanagedRules, unknownDescriptions } = baseline;
-    const wasOpen = defaultCallers.before.includes(EVERYBODY);
-    const closes = wasOpen && !defaultCallers.after.includes(EVERYBODY);
-    // Cockpit, without a rule of its own, has been getting in like everybody else.
-    const ruleless = hints.defaultRules
-        .filter(({ criteria = {} }) => closes && !live?.rules.some((rule) => matchesCriteria(rule, criteria)))
-        .map(({ who }) => who);
+export function describeAccessChange(
+    snapshot: PlanSnapshot,
+    managedIds: ReadonlySet<string>,
+): AccessResult | undefined {
+    const table = compareAccess(buildComparison(snapshot, managedIds));
+    if (table === undefined) return undefined;
+    const { account, footnote } = snapshot;
+    return {
+        ...table,
+        account,
+        notes: [...(table.notes ?? []), ...(footnote === undefined ? [] : [footnote])],
+    };
+}
+
+/** Lists only the added access, or returns undefined if there is none. */
+export function formatAdditions(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): string | undefined {
+    const comparison = buildComparison(snapshot, managedIds);
+    const gains = compareAccess(comparison)?.rows?.filter(({ sign }) => sign === "+") ?? [];
+    if (gains.length === 0) return undefined;
+    return [
+        isOpen(comparison.before.rules) ? "This update adds rules for:" : "This update grants access to:",
+        ...(snapshot.account === undefined ? [] : [`  (${snapshot.account})`]),
+        ...formatRows(gains),
+    ].join("\n");
+}
+
+function buildComparison(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>): Comparison {
+    const { hints, inputs, live, savedOutputs, stored, certificates, unconfirmed, now } = snapshot;
     const planned = readPlannedRules(snapshot.renewed.rules);
     const pems = [...planned.pems, ...(savedOutputs?.authorityPems ?? [])];
-    const authorities = nameAuthorities(pems, stored);
-    const describe = (rules: readonly NamedRule[], list: CertificateList, callers: readonly string[]) =>
-        // The generations of the component's own CA are one way in.
-        describeAccess(
-            rules,
-            authorities,
-            hints.isMade ? list.map(({ issuer: _issuer, ...item }) => item) : list,
-            callers,
-        );
-    const current = certificates.list.filter(({ status }) => status === "current");
-    const after = describe(planned.rules, current, defaultCallers.after);
-    const wasDeployed = savedOutputs !== undefined || managedRules.length > 0;
-    const formerHolders = wasDeployed ? listFormerHolders(snapshot, pems) : [];
-    const before = describe(managedRules, formerHolders, [...defaultCallers.before, ...ruleless]);
-    const accepting = unmanagedRules.map((rule) => toCertificateRule(rule, authorities));
-    const how = "with earlier certificates, which they may still use";
-    const comparison = {
-        before,
-        after,
-        isMade: hints.isMade,
-        unmanaged: describe(unmanagedRules, [], []).entries,
-        unknownRules: unknownDescriptions,
-        earlier: {
-            ...describeEarlierAccess(certificates, accepting, hints.isMade ? "made" : "given", now),
-            losses: unconfirmed.map(({ holder }) => ({ who: holder, how })),
-        },
-    };
-    const table = formatAccessTable(comparison);
-    const heading = wasOpen ? "This update adds rules for:" : "This update grants access to:";
-    const additions = formatSection(heading, [...findGains(comparison)]);
-    return {
-        table: table && joinNotes(insertAccountLine(table, snapshot.accountLine), snapshot.footnote),
-        additions: insertAccountLine(joinNotes(...additions), snapshot.accountLine),
-    };
-}
-
-/** Only the plan knows the name of a CA that a failed deployment has uploaded. */
-function nameAuthorities(pems: readonly string[], stored: AccessSummary | null): Authorities {
-    const named = Object.entries(stored?.authorities ?? {}).map(
-        ([key, name]) => [key, { name, id: undefined, key }] as const,
+    const { managed, defaults, others } = live
+        ? getLiveBaseline(snapshot, live, managedIds, pems)
+        : getOfflineBaseline(snapshot);
+    const closes = isOpen(defaults.before) && !isOpen(defaults.after);
+    // Cockpit, without a rule of its own, has been getting in like everybody else.
+    const ruleless = hints.defaultRules
+        .filter(
+            ({ criteria = {} }) =>
+                closes && live?.rules.some((rule) => matchesCriteria(rule, criteria)) !== true,
+        )
+        .map(({ who }) => toDefaultRule(who));
+    // Only the plan knows the name of a CA that a failed deployment has uploaded.
+    const uploaded = (live?.cas ?? []).map(
+        ({ CaId, CaFingerprint: id }) =>
+            [id, describeMissingAuthority(id, stored?.authorities[id] ?? CaId)] as const,
     );
-    return new Map([...named, ...describeAuthorities(pems)]);
+    const hasUnknownDefault = hints.defaultRules.some(({ criteria }) => criteria === undefined);
+    const wasDeployed = savedOutputs !== undefined || managed.length > 0;
+    return {
+        before: {
+            rules: [...managed, ...defaults.before, ...ruleless],
+            list: wasDeployed ? listFormerCertificates(snapshot, pems) : [],
+        },
+        after: { rules: [...planned.rules, ...defaults.after], list: certificates.list },
+        // Any of them may be the default rule.
+        others: hasUnknownDefault ? others.map((rule) => ({ ...rule, isDefault: true })) : others,
+        authorities: new Map([
+            ...uploaded,
+            // If the component makes its CAs, one that is not known yet is a new generation.
+            ...(hints.isMade ? [["", describeMissingAuthority(NEW_GENERATION)] as const] : []),
+            ...describeAuthorities(pems),
+        ]),
+        kind: hints.isMade ? "made" : "given",
+        unknown: [
+            ...(live ? [] : ["the account's live rules, which could not be read"]),
+            ...(hasUnknownDefault ? ["`defaultRule`"] : []),
+            ...listUnknownHolders(inputs.holders),
+        ],
+        unconfirmed: unconfirmed.map(({ holder }) => holder),
+        now,
+    };
 }
 
-/** Lists the clients of the last deployment, and the removed ones whose certificates have not expired. */
-function listFormerHolders(
+/** Whether an access key alone works from anywhere. */
+function isOpen(rules: readonly ComparedRule[]): boolean {
+    return admitsFrom(
+        rules.map((rule) => toCertificateRule(rule, new Map())),
+        undefined,
+    );
+}
+
+/** Lists the certificates of the last deployment's clients, and those of removed ones that have not expired. */
+function listFormerCertificates(
     { stored, certificates: { list }, now }: PlanSnapshot,
     pems: readonly string[],
 ): CertificateList {
-    const held = stored ? listHolders(stored, pems) : list.filter(({ status }) => status === "current");
+    const held = stored ? readPlanList(stored, pems) : list.filter(({ status }) => status === "current");
     const names = new Set(held.map(({ holder }) => holder));
     return [
         ...held,
-        ...list.filter(
-            (item) => item.status === "removed" && !hasExpired(item, now) && !names.has(item.holder),
-        ),
-    ];
+        ...list.filter(({ status, holder }) => status === "removed" && !names.has(holder)),
+    ].filter((item) => item.status === "current" || !hasExpired(item, now));
 }
 
-function getOfflineBaseline({ hints, renewed, savedOutputs, deletedDefaultRules }: PlanSnapshot): Baseline {
+function getOfflineBaseline({ hints, savedOutputs, deletedDefaultRules }: PlanSnapshot): Baseline {
     const willReturn = ({ isKept, criteria }: PlanHints["defaultRules"][number]): boolean =>
         isKept && deletedDefaultRules.some((rule) => criteria && matchesCriteria(toApiRule(rule), criteria));
     const rules = savedOutputs?.lastDeployment.rules ?? [];
     const wasKept = ({ name }: { readonly name: string }): boolean =>
         rules.some((rule) => rule.name === name);
-    // A rule without an id is only assumed, and must not hide a gain.
-    const managedRules = rules.filter(({ ruleId }) => ruleId !== undefined);
     const existing = hints.defaultRules.filter(
         (rule) => (!savedOutputs || wasKept(rule)) && !willReturn(rule),
     );
+    const kept = hints.defaultRules.filter(({ isKept }) => isKept);
     return {
-        managedRules: readPlannedRules(managedRules).rules,
-        defaultCallers: { before: existing.map(({ who }) => who), after: asArray(renewed.stays).map(String) },
-        unmanagedRules: [],
-        unknownDescriptions: filterUnknownRules(savedOutputs?.otherRules ?? [], hints.knownRules),
+        // A rule without an id is only assumed, and must not hide a gain.
+        managed: readPlannedRules(rules.filter(({ ruleId }) => ruleId !== undefined)).rules,
+        defaults: {
+            before: existing.map(({ who }) => toDefaultRule(who)),
+            after: kept.map(({ who }) => toDefaultRule(who)),
+        },
+        // The state has only their descriptions, so they admit nobody here.
+        others: filterUnknownRules(savedOutputs?.otherRules ?? [], hints.knownRules).map((description) => ({
+            name: description,
+            description,
+            isKnown: false,
+            caIds: [],
+            cns: [],
+            ipRanges: [],
+        })),
     };
 }
 
-function getLiveBaseline(snapshot: PlanSnapshot, live: LiveAccount, ruleIds: ReadonlySet<string>): Baseline {
-    const { hints, deletedDefaultRules } = snapshot;
+function getLiveBaseline(
+    { hints, deletedDefaultRules, now }: PlanSnapshot,
+    live: LiveAccount,
+    ruleIds: ReadonlySet<string>,
+    pems: readonly string[],
+): Baseline {
     const isKnown = ({ ApiAccessRuleId }: ApiRule): boolean => hints.knownRules.includes(ApiAccessRuleId);
     const managedRules = live.rules.filter((rule) => ruleIds.has(rule.ApiAccessRuleId) && !isKnown(rule));
     const otherRules = live.rules.filter((rule) => !managedRules.includes(rule));
     // `knownRules` exempts a rule from deletion, unless it is a deleted default rule that has reappeared.
     const isExemptFromDeletion = (rule: ApiRule): boolean =>
         isKnown(rule) && !deletedDefaultRules.some((record) => isSameApiRule(rule, record));
-    const defaults = hints.defaultRules.map(({ who, isKept, criteria }) => {
+    const defaults = hints.defaultRules.map(({ name, who, isKept, criteria }) => {
         const isMatch = (rule: ApiRule): boolean =>
             criteria !== undefined && matchesCriteria(rule, criteria) && !isExemptFromDeletion(rule);
         const matches = otherRules.filter(isMatch);
-        const wasDeleted = deletedDefaultRules.map(toApiRule).some(isMatch);
         // `isKept` means that the program asks to keep this default rule. If deleted earlier, it is restored.
-        return { who, matches, stays: isKept && (matches.length > 0 || wasDeleted) };
+        const restored = matches.length > 0 ? [] : deletedDefaultRules.map(toApiRule).filter(isMatch);
+        // `defaultRule` may find a rule that does not admit everybody, so its addresses speak for it.
+        const toRule = (rule: ApiRule) => ({
+            ...convertRule(rule, name, live.cas),
+            isDefault: true,
+            ...(who !== EVERYBODY && { who }),
+        });
+        return {
+            matches,
+            before: matches.map(toRule),
+            after: isKept ? [...matches, ...restored].map(toRule) : [],
+        };
     });
-    const unmanaged = otherRules.filter((rule) => !defaults.some(({ matches }) => matches.includes(rule)));
-    const describeApiRule = (rule: ApiRule): string => describeRule(toAccessRule(rule));
-    const summarizeRule = (rule: ApiRule): NamedRule => ({
-        // Only rules that admit by IP address are shown by name, and "backup" is the component's only such rule.
-        name: "backup",
-        caIds: rule.CaIds.map((id) => live.cas.find(({ CaId }) => CaId === id)?.CaFingerprint ?? id),
-        cns: [...rule.Cns],
-        ipRanges: [...rule.IpRanges],
-    });
-    const before = defaults.filter(({ matches }) => matches.length > 0).map(({ who }) => who);
+    // The update renews the component's own CAs, and the hand-over tells of that. It leaves others' copies as they are.
+    const expired = pems
+        .filter((pem) => readValidityPeriod(pem).notAfter <= now)
+        .map((pem) => fingerprintSha1(pem));
+    const validCas = live.cas.filter(({ CaFingerprint }) => !expired.includes(CaFingerprint));
     return {
-        managedRules: managedRules.map(summarizeRule),
-        defaultCallers: { before, after: defaults.filter(({ stays }) => stays).map(({ who }) => who) },
-        unmanagedRules: unmanaged.map(summarizeRule),
-        unknownDescriptions: unmanaged.filter((rule) => !isKnown(rule)).map(describeApiRule),
+        // Only rules that admit by IP address are shown by name, and "backup" is the component's only such rule.
+        managed: managedRules.map((rule) => convertRule(rule, "backup", live.cas)),
+        defaults: {
+            before: defaults.flatMap(({ before }) => before),
+            after: defaults.flatMap(({ after }) => after),
+        },
+        others: otherRules
+            .filter((rule) => !defaults.some(({ matches }) => matches.includes(rule)))
+            .map((rule) => ({
+                ...convertRule(rule, rule.ApiAccessRuleId, validCas),
+                description: describeRule(toAccessRule(rule)),
+                isKnown: isKnown(rule),
+            })),
     };
+}
+
+/** Leaves out the CAs that are not in `cas`. A rule that has no other is left without criteria, and so admits nobody. */
+function convertRule({ CaIds, Cns, IpRanges }: ApiRule, name: string, cas: readonly Ca[]): ComparedRule {
+    const caIds = cas.filter(({ CaId }) => CaIds.includes(CaId)).map(({ CaFingerprint }) => CaFingerprint);
+    return { name, caIds, cns: Cns, ipRanges: caIds.length === 0 && CaIds.length > 0 ? [] : IpRanges };
 }

@@ -2,6 +2,7 @@
 import { parseResourceName, type ExportedResource } from "../../engine/exported-state";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
 import { filterByToken } from "../../engine/stored-resources";
+import type { Message } from "../../shared/access/result";
 import { memoize, memoizeWeak } from "../../shared/memo";
 import { isInOwnAccount } from "../binding/provider-change";
 import type { ApiContext } from "../lockout/account-access";
@@ -26,7 +27,7 @@ export class ComponentRun {
     /** From final-proof.ts: the ids of the rules that the proofs list, or used to. */
     readonly listedRuleIds = new Set<string>();
     /** The table of who has access, to print once the final proof has passed. */
-    report?: string;
+    report?: readonly Message[];
 }
 
 const getRunsByName = memoizeWeak(() => memoize(() => new ComponentRun(), Infinity));

@@ -13,10 +13,10 @@ import {
     type ResourceType,
     type UncheckedInputs,
 } from "../../engine/resource";
+import type { AccessResult, Message } from "../../shared/access/result";
 import { readRules } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
 import { readAccess, type ApiContext } from "../lockout/account-access";
-import { joinNotes } from "../plan/api-access-plan";
 import { apiAccessProof, proveAccess, type ProofInputs, type ProofState } from "../plan/api-access-proof";
 import { filterUndeclaredRules } from "../rule/api-access-rule-record";
 import type { OutscaleApi } from "../api/client";
@@ -32,7 +32,7 @@ import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
 import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
 import { readHints, type Hints } from "./hints";
-import { formatHandoverNotice } from "../certificates/handover";
+import { describeHandovers } from "../certificates/handover";
 
 const PARTIAL_RUN_NOTE =
     "This run skips part of the component, so old access might remain until a full `pulumi up`.";
@@ -110,20 +110,24 @@ function checkFinalProof(
     if (result.failures.length > 0) return result;
     recordRuleIds(component, inputs, oldInputs);
     const { planSnapshot } = component;
-    const change = planSnapshot && describeAccessChange(planSnapshot, listRuleIds(component));
+    const table = planSnapshot && describeAccessChange(planSnapshot, listRuleIds(component));
     const { isDeployment } = context.declared;
-    // A partial preview lists who gains access. A partial deployment does not: ApiAccessPlan has printed that.
-    const table = isCompleteRun(component)
-        ? change?.table
-        : change?.table && joinNotes(isDeployment ? undefined : change.additions, PARTIAL_RUN_NOTE);
-    component.report = joinNotes(
-        table,
-        planSnapshot && formatHandoverNotice(planSnapshot.certificates, planSnapshot.now),
-    );
+    component.report = [
+        table && !isCompleteRun(component) ? describePartialRun(table, isDeployment) : table,
+        planSnapshot && describeHandovers(planSnapshot.certificates, planSnapshot.now),
+    ].filter((message) => message !== undefined);
     const note = isDeployment ? undefined : takeReport(component);
     const leftRules = addSavedFormerRules(result.inputs, component);
     const checked: typeof result.inputs = { ...result.inputs, ...(leftRules && { leftRules }) };
     return { ...result, inputs: { ...checked, component: hints.component }, note };
+}
+
+/** A partial preview lists who gains access. A partial deployment does not: ApiAccessPlan has printed that. */
+function describePartialRun(table: AccessResult, isDeployment: boolean): Message {
+    if (isDeployment) return PARTIAL_RUN_NOTE;
+    const rows = table.rows?.filter(({ sign }) => sign === "+") ?? [];
+    const unknown = [...(table.unknown ?? []), "who loses access"];
+    return { ...table, rows, unchanged: 0, unknown, notes: [PARTIAL_RUN_NOTE] };
 }
 
 /** Records the ids of current and former (`leftRules`) rules, except kept default rules, which are not managed. */
@@ -206,13 +210,12 @@ async function finishDeployment(
     return { ...state, rules, otherRules: classifyRules(liveRules, state.rules).others.map(describeRule) };
 }
 
-function takeReport(component: ComponentRun): string | undefined {
-    const { report } = component;
-    component.report = undefined;
+function takeReport(component: ComponentRun): readonly Message[] {
+    const { report = [] } = component;
+    component.report = [];
     return report;
 }
 
 function printReport(component: ComponentRun, { log }: ApiContext): void {
-    const report = takeReport(component);
-    if (report !== undefined) log?.(report);
+    for (const message of takeReport(component)) log?.(message);
 }

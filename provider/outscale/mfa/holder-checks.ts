@@ -6,7 +6,7 @@ import { hasExpired } from "../../pki/clients/history";
 import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
 import { computeLockoutToken, confirmsLosses } from "../../shared/access/confirmation";
 import { formatField, MAX_NAMES } from "../../shared/access/table";
-import { formatUnprotectedWarning, markWarnings } from "../../shared/access/text";
+import { formatUnprotectedWarning } from "../../shared/access/text";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { UNKNOWN, type CheckFailure } from "../../engine/resource";
 import { formatUnconfirmedLosses } from "../certificates/handover";
@@ -181,7 +181,7 @@ export function warnAboutUnprotected(facts: PlanFacts): readonly string[] {
     const remaining = listRemainingRules(planned, hints);
     const lockouts = findLockouts(last.rules.map(parsePlannedRule), remaining, leavers, now);
     const losers = lockouts.map(({ identity }) => identity.name);
-    return markWarnings(formatUnprotectedWarning(losers, "the account"));
+    return formatUnprotectedWarning(losers, "the account");
 }
 
 function listPreviousIdentities({ protect }: CheckedPlan, { lastDeployment }: SavedOutputs) {

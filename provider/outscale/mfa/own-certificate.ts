@@ -9,6 +9,7 @@ import { findKeyPairProblem } from "../../pki/x509/keys";
 import { findCertificateBlocks } from "../../pki/x509/pem";
 import { isRefusedByRules, type ClientCertificate } from "../api/client";
 import { connectIfPossible, runIfOnline } from "../binding/online";
+import type { Warning } from "../../shared/access/result";
 import { decideAccess, type AccessRule } from "../lockout/access-decision";
 import { toAccessRule, type ApiContext, type ApiRule } from "../lockout/account-access";
 import { parsePlannedRule } from "../lockout/planned-access";
@@ -31,7 +32,7 @@ export interface OwnCertificates {
 export interface OwnAccess {
     /** The certificate with which to test the rules: the first that a planned rule for certificates may admit. */
     readonly probe?: ClientCertificate;
-    readonly warning?: string;
+    readonly warning?: Warning;
     readonly failure?: CheckFailure;
 }
 
@@ -72,7 +73,10 @@ export function checkOwnAccess(
 ): OwnAccess {
     if (!hasSettings) {
         return {
-            warning: `Pulumi has no certificate in the stack, and this preview has no usable settings for the account, so Pulumi's own access was not checked. For \`pulumi up\`, ${SET_CERTIFICATE}.`,
+            warning: {
+                text: `Pulumi has no certificate in the stack, and this preview has no usable settings for the account, so Pulumi's own access was not checked. For \`pulumi up\`, ${SET_CERTIFICATE}.`,
+                kind: "unknown",
+            },
         };
     }
     const rules = asArray(plan.rules).map(parsePlannedRule);
@@ -86,15 +90,17 @@ export function checkOwnAccess(
     if (probe !== undefined && probe === configured) return { probe };
     const problem = describeProblem(configured, now);
     if (probe !== undefined || mayBeRenewed) {
-        const warning = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output \`certificates\`.`;
-        return { ...(probe && { probe }), warning };
+        const text = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output \`certificates\`.`;
+        return { ...(probe && { probe }), warning: { text } };
     }
     // The change that closes the account is checked in its turn.
     if (asArray(plan.stays).includes(EVERYBODY)) return {};
     const others = otherRules?.map((rule) => toAccessRule(rule));
     if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {
-            warning: `${problem} Once the account requires certificates, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,
+            warning: {
+                text: `${problem} Once the account requires certificates, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,
+            },
         };
     }
     const reason = [

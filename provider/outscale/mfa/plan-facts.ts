@@ -116,7 +116,7 @@ export async function gatherFacts(
             ...findUnconfirmedLosses(certificates, lastRules, checked.protect, now),
             ...(isNarrowedUnasked ? findUnlistedNames(certificates, lastRules, checked.protect, now) : []),
         ],
-        accountLine: describeAccount(context),
+        account: describeAccount(context),
         footnote: joinNotes(formatOperatorNote(checked, now), hints.footnote),
         now,
     };

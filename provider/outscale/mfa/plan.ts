@@ -11,20 +11,20 @@ import {
 import type { ApiContext } from "../lockout/account-access";
 import {
     apiAccessPlan,
-    joinNotes,
+    checkDeclaredPlan,
     buildStoredSummary,
     formatEmptyProtectNote,
 } from "../plan/api-access-plan";
 import { parseClientCertificates } from "../plan/plan-inputs";
-import { insertAccountLine } from "../../shared/access/account-line";
-import { CONFIRMED_LOCKOUT, MAX_NAMES, parseHeading } from "../../shared/access/table";
+import { toWarnings, type Message } from "../../shared/access/result";
+import { CONFIRMED_LOCKOUT, MAX_NAMES } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { describeAccount, lookUpAccount } from "../binding/account-heading";
 import type { OutscaleApi } from "../api/client";
 import { connectIfPossible } from "../binding/online";
 import { chooseAccountIdToRecord, isRealAccountId } from "../binding/verify-account";
 import { getRunState } from "../run-state";
-import { describeAccessChange } from "./access-change";
+import { formatAdditions } from "./access-change";
 import { getComponentRun, initComponentRun, listRuleIds } from "./component-run";
 import { reviewEarlierCertificates, warnAboutUnprotected } from "./holder-checks";
 import { readHints, type Hints, type PlanHints } from "./hints";
@@ -101,11 +101,12 @@ async function checkPlainPlan(
     oldInputs: UncheckedInputs,
     context: ApiContext,
 ): Promise<CheckResult<AccountMfaPlanInputs>> {
-    const result = apiAccessPlan.check(inputs, context.now(), oldInputs);
-    if (typeof result.note !== "string" || parseHeading(result.note.split("\n")[0] ?? "") === undefined)
-        return result;
-    await lookUpAccount(context, [inputs, oldInputs].flatMap(parseClientCertificates));
-    return { ...result, note: insertAccountLine(result.note, describeAccount(context)) };
+    const { note = [], ...result } = checkDeclaredPlan(inputs, context.now(), oldInputs);
+    if (note.some((message) => typeof message !== "string"))
+        await lookUpAccount(context, [inputs, oldInputs].flatMap(parseClientCertificates));
+    const nameAccount = (message: Message): Message =>
+        typeof message === "string" ? message : { ...message, account: describeAccount(context) };
+    return { ...result, note: note.map(nameAccount) };
 }
 
 async function checkPlan(
@@ -140,18 +141,22 @@ async function checkPlan(
     return { inputs: buildStoredInputs(facts, secrets, context), failures, declaredInputs, note };
 }
 
-/** Prints the warnings, and returns the note. The whole table follows the final proof, which an update may not reach. */
-function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: ApiContext): string | undefined {
+/** Returns the warnings and notes. The whole table follows the final proof, which an update may not reach. */
+function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: ApiContext): readonly Message[] {
     const { checked, oldInputs, ownAccess } = facts;
-    for (const text of warnAboutUnprotected(facts)) context.log?.(text);
-    const names = joinNamesTruncated(getRunState(context).confirmedLockouts, MAX_NAMES);
-    if (getRunState(context).confirmedLockouts.length > 0)
-        context.log?.(
-            `warning: ${CONFIRMED_LOCKOUT}: ${names}, until they use their new certificates. Remove \`allowLockout\` after this deployment.`,
-        );
-    if (context.declared.isDeployment) return describeAccessChange(facts, ruleIds).additions;
-    const warning = ownAccess.warning && `warning: ${ownAccess.warning}`;
-    return joinNotes(formatEmptyProtectNote(checked, oldInputs), warning);
+    const { confirmedLockouts } = getRunState(context);
+    const text = `${CONFIRMED_LOCKOUT}: ${joinNamesTruncated(confirmedLockouts, MAX_NAMES)}, until they use their new certificates. Remove \`allowLockout\` after this deployment.`;
+    const notes = context.declared.isDeployment
+        ? [formatAdditions(facts, ruleIds)]
+        : [
+              formatEmptyProtectNote(checked, oldInputs),
+              ownAccess.warning && { warnings: [ownAccess.warning] },
+          ];
+    return [
+        toWarnings(warnAboutUnprotected(facts)),
+        { warnings: confirmedLockouts.length === 0 ? [] : [{ text, kind: "confirmedLockout" }] },
+        ...notes.filter((note) => note !== undefined),
+    ];
 }
 
 function buildStoredInputs(

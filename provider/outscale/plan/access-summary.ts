@@ -15,8 +15,6 @@ export const holderSchema = z.object({
 export type Holder = z.output<typeof holderSchema>;
 
 export const accessSummarySchema = z.object({
-    /** Who is admitted, how, and the key of the CA. Empty for AccountMfa, which saves its rules. */
-    opens: z.array(z.object({ who: z.string(), how: z.string(), authority: z.string().optional() })),
     holders: z.array(holderSchema),
     /** Holders who were removed from the program, and whose certificates have not expired. */
     left: z.array(holderSchema),
@@ -44,20 +42,21 @@ export function listHolders(
     return [...convert(left, "removed"), ...convert(holders, "current")];
 }
 
-/** Lists the holders who have left, with the fingerprints of renewed authorities. Those are found by common name. */
+/**
+ * Lists the holders who have left, with the fingerprints of renewed authorities.
+ * @param findRenewal returns the fingerprint of the planned CA that has the same key, if there is one
+ */
 export function listLeavers(
     previous: AccessSummary | null,
-    { holders, authorities }: Pick<AccessSummary, "holders" | "authorities">,
+    holders: readonly Holder[],
+    findRenewal: (fingerprint: string) => string | undefined,
     now: Date,
 ): Holder[] {
     const names = new Set(holders.map(({ name }) => name));
     return [...(previous?.holders ?? []), ...(previous?.left ?? [])]
         .filter(({ name, until = "" }) => !names.has(name) && Date.parse(until) > now.getTime())
         .map((holder) => {
-            const { issuer = "" } = holder;
-            const renewal = Object.keys(authorities).find(
-                (id) => authorities[id] === previous?.authorities[issuer],
-            );
-            return renewal === undefined || issuer in authorities ? holder : { ...holder, issuer: renewal };
+            const renewal = holder.issuer === undefined ? undefined : findRenewal(holder.issuer);
+            return renewal === undefined ? holder : { ...holder, issuer: renewal };
         });
 }

@@ -1,9 +1,10 @@
 /** Implements ApiAccessPlan ("the plan"), which checks an account's planned API access rules before any change. */
 import { z } from "zod";
 import { findChangedProperties } from "../../engine/changes";
+import { hasExpired, type CertificateList } from "../../pki/clients/history";
 import { readValidityPeriod } from "../../pki/x509/chain";
 import { parseValidItems } from "../../engine/declarations";
-import { readCondition } from "../../shared/access/gate";
+import type { AccessResult, Message } from "../../shared/access/result";
 import { checkInputs, hasUnknown } from "../../engine/inputs";
 import { UNKNOWN, type CheckResult, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import { declaredRuleSchema, type DeclaredRule } from "./declared-rule";
@@ -16,13 +17,18 @@ import {
     type RulesAndProbe,
 } from "../lockout/planned-access";
 import { clientCertificateSchema, protectionFields, type ProtectionInputs } from "../schemas";
-import { markRefused } from "../certificates/admission";
-import { describeEarlierAccess } from "../certificates/earlier-access";
-import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
-import { toCertificateRule } from "../stored-access/certificates";
+import { markRefused, toCertificateRule } from "../certificates/admission";
+import { readPlanRules, storedPlanSchema, type StoredPlan } from "../upgrade-state";
 import { holderSchema, listHolders, listLeavers, type AccessSummary } from "./access-summary";
-import { formatAccessTable } from "./access-table";
-import { describeAccess, describeAuthorities, readPlannedRules, readStoredAccess } from "./planned-entries";
+import { compareAccess } from "./access-table";
+import {
+    describeAuthorities,
+    listUnknownHolders,
+    readPlannedRules,
+    toDefaultRule,
+    type Authorities,
+    type ComparedRule,
+} from "./planned-rules";
 
 const schema = z.object({
     name: z.string().min(1).optional(),
@@ -37,11 +43,12 @@ const schema = z.object({
 });
 export type CheckedPlan = PlannedInputs<z.output<typeof schema>>;
 
-/** The stored inputs. A plan with `clientCertificates` stores only those and the summary of who has access. */
+/** The stored inputs. A plan with `clientCertificates` stores only those, and what the next table compares with. */
 export interface ApiAccessPlanInputs extends Partial<AccessSummary> {
     /** The name by which other resources refer to this plan. */
     readonly name?: string | undefined;
     readonly rules?: DeclaredRule[] | undefined;
+    readonly stays?: string[] | undefined;
     readonly protect?: ProtectionInputs["protect"] | undefined;
     /** The certificates that resources which refer to this plan may present. */
     readonly clientCertificates?: ProtectionInputs["clientCertificates"] | undefined;
@@ -60,30 +67,22 @@ const MAX_FORMER_CERTIFICATES = 4;
  * failed deployment, so checking the last deployment's certificates is left to the ApiAccessProof resource.
  *
  * A plan with `clientCertificates` supplies those certificates and `protect` to all resources that refer to it
- * (docs/adr/0022). Its state then holds only the certificates and the access summary. A refresh needs the certificates,
- * and the next preview compares with the summary.
+ * (docs/adr/0022). Its state then holds only the certificates, which a refresh needs, and the rules and holders, with
+ * which the next preview compares.
  */
 export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanState, unknown> = {
     token: PLAN_TOKEN,
     schema,
 
-    check(inputs, now, oldInputs) {
-        const { inputs: planned, failures } = validatePlan(inputs, now);
-        const { clientCertificates, closes: _closes, stays: _stays, ...rest } = planned;
-        if (clientCertificates === undefined) return { inputs: rest, failures };
-        // Invalid inputs may contain unreadable certificates, so do not summarize them.
-        if (failures.length > 0) return { inputs: rest, failures, declaredInputs: planned };
-        // A plan without certificates stores its `holders`, but no rows to compare with.
-        const before = "opens" in Object(oldInputs) ? storedPlanSchema.parse(oldInputs) : null;
-        const { table, opens } = describeChange(planned, before, now);
-        const operatorNote = table && formatOperatorNote(planned, now);
-        const note = joinNotes(table, operatorNote, formatEmptyProtectNote(planned, oldInputs));
-        const summary = buildStoredSummary(planned, before, inputs, opens);
-        return { inputs: { clientCertificates, ...summary }, failures, declaredInputs: planned, note };
-    },
+    check: checkDeclaredPlan,
 
     diff: (state, inputs) => ({
-        changed: findChangedProperties(state, inputs, ["rules", "protect", "clientCertificates"]),
+        // With certificates, the rules are only stored for the next table, which reads the last inputs.
+        changed: findChangedProperties(state, inputs, [
+            ...(inputs.clientCertificates === undefined ? (["rules"] as const) : []),
+            "protect",
+            "clientCertificates",
+        ]),
         replaces: [],
     }),
 
@@ -99,6 +98,41 @@ export const apiAccessPlan: ResourceType<ApiAccessPlanInputs, ApiAccessPlanState
     },
     delete: () => Promise.resolve(),
 };
+
+export function checkDeclaredPlan(
+    inputs: unknown,
+    now: Date,
+    oldInputs: unknown,
+): CheckResult<ApiAccessPlanInputs> & { readonly note?: readonly Message[] } {
+    const { inputs: planned, failures } = validatePlan(inputs, now);
+    const { clientCertificates, closes: _closes, stays, ...rest } = planned;
+    if (clientCertificates === undefined) return { inputs: rest, failures };
+    // Invalid inputs may contain unreadable certificates, so do not summarize them.
+    if (failures.length > 0) return { inputs: rest, failures, declaredInputs: planned };
+    // A plan without certificates stores its `holders`, but has printed no table to compare with.
+    const stored = "left" in Object(oldInputs) ? storedPlanSchema.parse(oldInputs) : null;
+    const last = stored && {
+        ...stored,
+        deployed: readPlanRules(oldInputs, stored, readPlannedRules(planned.rules)),
+    };
+    const table = describeChange(planned, last, inputs, now);
+    const notes = [
+        table,
+        table && formatOperatorNote(planned, now),
+        formatEmptyProtectNote(planned, oldInputs),
+    ];
+    return {
+        inputs: {
+            clientCertificates,
+            rules: planned.rules,
+            stays,
+            ...buildStoredSummary(planned, last, inputs),
+        },
+        failures,
+        declaredInputs: planned,
+        note: notes.filter((note) => note !== undefined),
+    };
+}
 
 /**
  * Checks that the rules admit every caller in `protect`, and the first certificate that Pulumi presents.
@@ -116,49 +150,73 @@ export function validatePlan(
     });
 }
 
-/** Returns the table of who gains and loses access, and the rows to store for the next one. */
+/** What the last deployment stored. */
+type LastPlan = StoredPlan & { readonly deployed: ReturnType<typeof readPlanRules> };
+
 function describeChange(
     planned: CheckedPlan,
-    stored: StoredPlan | null,
+    last: LastPlan | null,
+    rawInputs: unknown,
     now: Date,
-): { readonly table: string | undefined; readonly opens: AccessSummary["opens"] } {
-    const { rules, pems } = readPlannedRules(planned.rules);
-    const authorities = describeAuthorities(pems);
+): AccessResult | undefined {
+    const { rules, kept, pems } = readPlannedRules(planned.rules);
+    const authorities: Authorities = new Map([
+        ...(last?.deployed.authorities ?? []),
+        ...describeAuthorities(pems),
+    ]);
+    const toDefaultRules = (callers: unknown): readonly ComparedRule[] =>
+        parseValidItems(z.string(), callers).map(toDefaultRule);
+    const list = (summary: AccessSummary | null): CertificateList =>
+        (summary ? listHolders(summary, []) : [])
+            .filter((item) => item.status === "current" || !hasExpired(item, now))
+            .map((item) =>
+                item.issuer === undefined
+                    ? item
+                    : { ...item, issuer: authorities.get(item.issuer)?.id ?? item.issuer },
+            );
+    const { holders } = rawSchema.parse(rawInputs);
+    const summary = summarizeHolders(planned, last, now);
     const accepting = rules.map((rule) => toCertificateRule(rule, authorities));
-    const list = markRefused(listHolders(summarizeHolders(planned, stored, now), pems), accepting);
-    const [closes, stays] = [asArray(planned.closes).map(String), asArray(planned.stays).map(String)];
-    const after = describeAccess(
-        rules,
+    return compareAccess({
+        before: {
+            rules: last?.deployed.rules ?? [planned.closes, planned.stays].flatMap(toDefaultRules),
+            list: list(last),
+        },
+        after: {
+            rules: [...rules, ...toDefaultRules(planned.stays)],
+            // A holder who is not known yet may be one of those who seem to leave.
+            list: markRefused(list(holders === UNKNOWN ? last : summary), accepting),
+        },
+        // `stays` describes those whom a kept rule admits by their address.
+        others: kept.map((rule) => ({
+            ...rule,
+            description: rule.name,
+            isKnown: true,
+            isDefault: rule.caIds.length === 0,
+        })),
         authorities,
-        list.filter(({ status }) => status === "current"),
-        stays,
-    );
-    const before = stored
-        ? readStoredAccess(stored, authorities, after)
-        : describeAccess([], authorities, [], [...closes, ...stays]);
-    const earlier = describeEarlierAccess({ list, rules: accepting, departed: [] }, [], "plain", now);
-    const opens = after.entries.map(({ who, how, conditions: { authority } }) => ({
-        who,
-        how,
-        ...(authority && { authority: readCondition(authority) }),
-    }));
-    return { table: formatAccessTable({ before, after, earlier }), opens };
+        kind: "plain",
+        unknown: [
+            ...listUnknownHolders(holders),
+            ...(hasUnknown([planned.stays, planned.closes]) ? ["whom the default rules admit"] : []),
+        ],
+        now,
+    });
 }
 
-function summarizeHolders(
-    planned: CheckedPlan,
-    before: AccessSummary | null,
-    now: Date,
-): Omit<AccessSummary, "opens"> {
-    const names = [...describeAuthorities(readPlannedRules(planned.rules).pems)].map(
-        ([id, { name }]) => [id, name] as const,
-    );
-    const current = {
-        authorities: Object.fromEntries(names),
-        holders: [...parseValidItems(holderSchema, planned.holders)],
+function summarizeHolders(planned: CheckedPlan, last: LastPlan | null, now: Date): AccessSummary {
+    const authorities = [...describeAuthorities(readPlannedRules(planned.rules).pems)];
+    const holders = [...parseValidItems(holderSchema, planned.holders)];
+    const findRenewal = (fingerprint: string): string | undefined =>
+        authorities.find(([, { key }]) => key === last?.deployed.authorities.get(fingerprint)?.key)?.[0];
+    return {
+        authorities: Object.fromEntries(authorities.map(([id, { name }]) => [id, name])),
+        holders,
+        left: listLeavers(last, holders, findRenewal, now),
     };
-    return { ...current, left: listLeavers(before, current, now) };
 }
+
+const rawSchema = z.object({ holders: z.unknown().optional() });
 
 /**
  * Builds the access summary to store. It must not differ from a saved preview (`--save-plan`), so it is unknown if any
@@ -166,19 +224,19 @@ function summarizeHolders(
  */
 export function buildStoredSummary(
     planned: CheckedPlan,
-    before: AccessSummary | null,
+    last: LastPlan | null,
     rawInputs: unknown,
-    opens: AccessSummary["opens"] = [],
 ): PlannedInputs<AccessSummary> {
-    const { holders } = z.object({ holders: z.unknown().optional() }).parse(rawInputs);
+    const { holders } = rawSchema.parse(rawInputs);
+    const { rules, kept, pems } = readPlannedRules(planned.rules);
     const managedRules = asArray(planned.rules).filter((rule) => !isKeptDefaultRule(rule));
-    if (planned.rules === UNKNOWN || hasUnknown([managedRules, holders, planned.stays]))
-        // `opens` lists who is admitted. `left` lists removed holders whose certificates have not expired.
-        return { opens: UNKNOWN, holders: UNKNOWN, left: UNKNOWN, authorities: UNKNOWN };
+    const hasUnknownCa = [...rules, ...kept].some(({ caIds }) => caIds.includes(""));
+    if (planned.rules === UNKNOWN || hasUnknownCa || hasUnknown([managedRules, holders]))
+        // `left` lists removed holders whose certificates have not expired.
+        return { holders: UNKNOWN, left: UNKNOWN, authorities: UNKNOWN };
     // In place of the clock, use the start of the newest authority's validity, which is certainly in the past.
-    const pems = readPlannedRules(managedRules).pems;
     const startTimes = pems.map((pem) => readValidityPeriod(pem).notBefore.getTime());
-    return { opens, ...summarizeHolders(planned, before, new Date(Math.max(0, ...startTimes))) };
+    return summarizeHolders(planned, last, new Date(Math.max(0, ...startTimes)));
 }
 
 export function joinNotes(...notes: readonly (string | undefined)[]): string | undefined {
@@ -210,7 +268,7 @@ export function asArray(value: unknown): readonly unknown[] {
 
 type PlannedRule = Partial<PlannedInputs<DeclaredRule>>;
 
-/** A kept default rule has unknown criteria in a first preview, so the summary describes it with `stays` instead. */
+/** A kept default rule has unknown addresses in a first preview, which the summary does not need. */
 function isKeptDefaultRule(rule: unknown): boolean {
     return (rule as PlannedRule).isKept === true;
 }

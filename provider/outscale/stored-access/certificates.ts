@@ -16,30 +16,30 @@ import {
 } from "../../pki/clients/stored-clients";
 import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
 import type { Expiry } from "../../shared/access/gate";
-import { describeWayBack, markRefused, planEndings, type CertificateRule } from "../certificates/admission";
+import {
+    describeWayBack,
+    markRefused,
+    planEndings,
+    toCertificateRule,
+    type CertificateRule,
+    type NamedAuthority,
+    type NamedRule,
+} from "../certificates/admission";
 import { listEarlierExpiries } from "../certificates/expiries";
 import { concealName, readStoredList } from "../certificates/stored-list";
 
-export interface StoredAuthority {
-    /** Its common name. */
-    readonly name: string;
-    /** Its key identifier. */
-    readonly id: string | undefined;
+export interface StoredAuthority extends NamedAuthority {
     readonly fingerprint: string;
     readonly pem: string;
     readonly notAfter: string;
     readonly isPendingDelete: boolean;
 }
 
-export interface StoredRule {
-    readonly caIds: readonly string[];
-    readonly cns: readonly string[];
-    readonly ipRanges: readonly string[];
-}
-
 export interface AccountCertificates {
     /** By their ids on the account. */
     readonly authorities: ReadonlyMap<string, StoredAuthority>;
+    /** The issuers that a rule's CA may be, if the stack has not uploaded it. Undefined: any. */
+    readonly otherIssuers: readonly string[] | undefined;
     readonly rules: readonly CertificateRule[];
     /** Every known certificate that the account might accept. */
     readonly list: CertificateList;
@@ -59,15 +59,11 @@ export const UNKNOWN_RULE: CertificateRule = { issuers: [undefined], cns: [], ip
 
 export function readCertificates(
     { owner, resources }: { readonly owner: Owner; readonly resources: readonly StoredResource[] },
-    stored: { readonly rules: readonly StoredRule[]; readonly unread: readonly unknown[] },
+    stored: { readonly rules: readonly NamedRule[]; readonly unread: readonly unknown[] },
     issued: IssuedCertificates,
     now: Date,
 ): AccountCertificates {
     const { authorities, unread } = readAuthorities(resources);
-    const rules = [
-        ...stored.rules.map((rule) => toCertificateRule(rule, authorities)),
-        ...(stored.unread.length > 0 ? [UNKNOWN_RULE] : []),
-    ];
     const clients = issued.clients.filter((client) => client.owner.id === owner.id);
     const known = readStoredList(
         resources,
@@ -75,6 +71,18 @@ export function readCertificates(
         [...authorities.values()].map(({ pem }) => pem),
     );
     const plain = issued.clients.filter((client) => client.owner.id !== owner.id).flatMap(readClientHistory);
+    // AccountMfa uploads the CAs of its clients itself, so somebody else's CA is none of theirs, nor any that the stack has.
+    const uploadedIds = new Set([...authorities.values()].map(({ id }) => id));
+    const otherIssuers =
+        unread.length > 0
+            ? undefined
+            : [...(owner.type === "AccountMfa" ? [] : known.list), ...known.others, ...plain].flatMap(
+                  ({ issuer }) => (uploadedIds.has(issuer) ? [] : (issuer ?? [])),
+              );
+    const rules = [
+        ...stored.rules.map((rule) => toCertificateRule(rule, authorities, otherIssuers)),
+        ...(stored.unread.length > 0 ? [UNKNOWN_RULE] : []),
+    ];
     const toKey = ({ commonName, notAfter }: ListedCertificate): string => `${notAfter} ${commonName}`;
     const [plainKeys, clientNames] = [
         new Set(plain.map(toKey)),
@@ -109,6 +117,7 @@ export function readCertificates(
     const declaredKeys = new Set(declared.map((item) => item.serialNumber || toKey(item)));
     return {
         authorities,
+        otherIssuers,
         rules,
         list: [
             ...declared,
@@ -132,13 +141,6 @@ export function readClientHistory(client: StoredClient): CertificateList {
     return readHistory(getCertificateLabel(client, "client"), client.state).map((item) =>
         concealName(item, client),
     );
-}
-
-export function toCertificateRule(
-    { caIds, cns, ipRanges }: StoredRule,
-    authorities: ReadonlyMap<string, Pick<StoredAuthority, "id">>,
-): CertificateRule {
-    return { issuers: caIds.map((id) => authorities.get(id)?.id), cns, ipRanges };
 }
 
 export function formatRecovery(rules: readonly CertificateRule[]): string {

@@ -7,12 +7,18 @@ import {
     type StoredResource,
 } from "../../engine/stored-resources";
 import type { Entry, Gate } from "../../shared/access/gate";
-import { BY_KEY_ALONE, EVERYBODY } from "../../shared/access/table";
+import { BY_KEY_ALONE, EVERYBODY, type AccessEntry } from "../../shared/access/table";
+import { ANY_IPV4 } from "../../shared/ranges";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { readAccountName } from "./account-name";
-import type { AccountCertificates, StoredAuthority, StoredRule } from "./certificates";
-import type { CertificateList } from "../../pki/clients/history";
-import { acceptsCertificate } from "../certificates/admission";
+import type { AccountCertificates } from "./certificates";
+import type { CertificateList, ListedCertificate } from "../../pki/clients/history";
+import {
+    acceptsCertificate,
+    toCertificateRule,
+    type NamedAuthority,
+    type NamedRule,
+} from "../certificates/admission";
 
 const ruleSchema = z.object({
     ruleId: z.string(),
@@ -28,12 +34,6 @@ const proofSchema = z.object({
     otherRules: z.array(z.string()).default([]),
     protectPrevious: z.boolean().catch(false),
 });
-
-export interface NamedRule extends StoredRule {
-    readonly name: string;
-}
-
-export type NamedAuthority = Pick<StoredAuthority, "name" | "id"> & { readonly notAfter?: string };
 
 const MAX_ADDRESSES = 3;
 const FIX = "Add the new access first, deploy, and only then remove the old one.";
@@ -52,7 +52,7 @@ export function readGate(
     const gate: Gate = {
         id: "api",
         title: formatTitle(resources, owner),
-        entries: rules.flatMap((rule) => listEntries(rule, certificates.authorities, certificates.list)),
+        entries: rules.flatMap((rule) => listEntries(rule, certificates)),
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
@@ -100,68 +100,71 @@ export function readRules(
     };
 }
 
-/** Lists whom a rule admits, for `status` and for previews. In those, "" stands for a name that is not known yet. */
-export function listEntries(
+function listEntries(
     rule: NamedRule,
-    authorities: ReadonlyMap<string, NamedAuthority>,
-    list: CertificateList,
+    { authorities, list, otherIssuers }: AccountCertificates,
 ): readonly Entry[] {
     const { name, caIds, ipRanges } = rule;
     if (caIds.length === 0)
         return ipRanges.map((range) => ({
-            who: range === "0.0.0.0/0" ? EVERYBODY : range,
+            who: describeAddress(range),
             how: [[`${BY_KEY_ALONE} (${name})`]],
             conditions: { address: { within: range } },
         }));
-    const entries = caIds.flatMap((id) => listCertificateEntries(rule, id, authorities.get(id), list));
+    const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges.toSorted(), MAX_ADDRESSES)}`;
+    const entries = caIds.flatMap((id) =>
+        listCertificateCallers({ ...rule, caIds: [id] }, authorities, list, otherIssuers).map(
+            ({ who, how, commonName, certificate }): Entry => ({
+                who,
+                how: [[how], [from]],
+                conditions: {
+                    certificate: commonName === undefined ? { like: "*" } : { equals: commonName },
+                },
+                ...findEarliestEnd(certificate?.notAfter, authorities.get(id)?.notAfter),
+            }),
+        ),
+    );
     if (ipRanges.length === 0) return entries;
     return entries.flatMap((entry) =>
         ipRanges.map((within) => ({ ...entry, conditions: { ...entry.conditions, address: { within } } })),
     );
 }
 
-/** Lists the known holders whom the rule admits, and then the common names that it admits beside theirs. */
-function listCertificateEntries(
-    { cns, ipRanges }: NamedRule,
-    caId: string,
-    authority: NamedAuthority | undefined,
+export function describeAddress(range: string): string {
+    return range === ANY_IPV4 ? EVERYBODY : range;
+}
+
+/**
+ * Lists the known holders whom a rule with one CA admits, and then the common names that it admits beside theirs, for
+ * `status` and for previews. In those, "" stands for a CA or a name that is not known yet.
+ */
+export function listCertificateCallers(
+    rule: NamedRule,
+    authorities: ReadonlyMap<string, NamedAuthority>,
     list: CertificateList,
-): readonly Entry[] {
-    const from = `from ${ipRanges.length === 0 ? "anywhere" : joinNamesTruncated(ipRanges.toSorted(), MAX_ADDRESSES)}`;
-    const rule = { issuers: [authority?.id], cns, ipRanges };
+    otherIssuers?: readonly string[],
+): readonly (AccessEntry & { readonly commonName?: string; readonly certificate?: ListedCertificate })[] {
+    const [{ cns }, [caId = ""]] = [rule, rule.caIds];
+    const accepting = toCertificateRule(rule, authorities, otherIssuers);
     // A certificate whose common name is not known cannot be an entry. Its resource is reported as unread.
     const admitted = list.filter(
         (item) =>
             (item.commonName !== "" || cns.length === 0 || cns.includes("")) &&
-            acceptsCertificate(rule, item),
+            acceptsCertificate(accepting, item),
     );
     const admittedNames = new Set(admitted.map(({ commonName }) => commonName));
-    const byAuthority: Pick<Entry, "how" | "notAfter"> = {
-        how: [
-            [
-                `with a certificate of ${caId === "" ? "a CA that is not known yet" : `"${authority?.name ?? caId}"`}`,
-            ],
-            [from],
-        ],
-        ...findEarliestEnd(authority?.notAfter),
-    };
+    const how = `with a certificate of ${caId === "" ? "a CA that is not known yet" : `"${authorities.get(caId)?.name ?? caId}"`}`;
     return [
-        ...admitted.map(({ holder, commonName, notAfter, status }): Entry => ({
-            who: holder,
-            how: [[`with ${status === "current" ? "their" : "earlier"} certificates`], [from]],
-            conditions: { certificate: { equals: commonName } },
-            ...findEarliestEnd(notAfter, authority?.notAfter),
+        ...admitted.map((certificate) => ({
+            who: certificate.holder,
+            how: `with ${certificate.status === "current" ? "their" : "earlier"} certificates`,
+            commonName: certificate.commonName,
+            certificate,
         })),
         ...cns
             .filter((name) => !admittedNames.has(name))
-            .map((name) => ({
-                ...byAuthority,
-                who: name || "anyone",
-                conditions: { certificate: { equals: name } },
-            })),
-        ...(cns.length === 0
-            ? [{ ...byAuthority, who: "anyone", conditions: { certificate: { like: "*" } } }]
-            : []),
+            .map((commonName) => ({ who: commonName || "anyone", how, commonName })),
+        ...(cns.length === 0 ? [{ who: "anyone", how }] : []),
     ];
 }
 

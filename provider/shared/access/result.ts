@@ -72,7 +72,7 @@ export function formatTable(result: AccessResult): string | undefined {
  * Formats the rows. Those that differ only in their names are merged, and no name is left out. Every line has the sign,
  * so that GitHub colours all of a wrapped row.
  */
-export function formatDiff(rows: readonly Row[]): readonly string[] {
+export function formatDiff(rows: readonly Record<"sign" | "who" | "how", string>[]): readonly string[] {
     const merged = new Map<string, { sign: string; how: string; names: Set<string> }>();
     for (const { sign, who, how } of rows) {
         const row = merged.get(sign + how) ?? { sign, how: sanitizeLine(how), names: new Set() };

@@ -35,7 +35,7 @@ export function parseTables(printed: string): Tables {
         ([, rows = ""]) => rows.split("\n"),
     );
     const readRows = (sign: string) =>
-        parseRows(table.filter((line) => line.startsWith(sign)).map((line) => line.slice(1)));
+        parseDiff(table.filter((line) => line.startsWith(sign)).map((line) => line.slice(2)));
     const [opens, noLonger] = [[...readRows("+"), ...readRows(" ")], readRows("-")];
     const [still = [], opening = [], reopened = []] = SECTIONS.map((section) =>
         findBlocks(lines, HEADINGS[section]).flatMap(parseRows),
@@ -67,6 +67,19 @@ function findBlocks(lines: readonly string[], heading: string): readonly (readon
         const end = below.findIndex((each) => !each.startsWith("  "));
         return [end === -1 ? below : below.slice(0, end)];
     });
+}
+
+/** A row is "names: means", and its further lines are indented. */
+function parseDiff(lines: readonly string[]): readonly Row[] {
+    return lines
+        .join("\n")
+        .replaceAll("\n  ", " ")
+        .split("\n")
+        .filter((row) => row !== "")
+        .flatMap((row) => {
+            const [names = "", how = ""] = row.split(/: (?=with |perhaps)/);
+            return names.split(", ").map((who) => ({ who, how }));
+        });
 }
 
 const HOW = /(?:^|\s)((?:with (?:their|earlier|an?)|until \d).*)$/;

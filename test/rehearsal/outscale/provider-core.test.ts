@@ -179,8 +179,9 @@ describe("AccountMfa on the real engine", function () {
                 [
                     "Who gets in at the account: 2 lose access, 3 gain",
                     "- everybody (0.0.0.0/0), Cockpit's own address",
-                    "+ operator, ci          with their certificates, from anywhere",
-                    `+ ${OFFICE}/32       with an access key alone (backup)`,
+                    "+ operator, ci: with their certificates, from anywhere",
+                    `+ ${OFFICE}/32: with an access key alone (backup)`,
+                    "  Not known yet: the account's live rules, which could not be read.",
                     "Hand out the new certificates, from the output `certificates`, to:",
                     "  operator, ci          before their first call",
                 ].map((line) => ["info", line]),

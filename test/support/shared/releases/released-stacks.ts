@@ -151,7 +151,7 @@ export function assertNarrows(title: string, args: AccountMfaArgs): Promise<void
         const preview = await stack.preview();
         assert.match(
             preview.stdout,
-            /Who gets in at the account: 1 loses[^]*- anyone +with a certificate of/,
+            /Who gets in at the account: 1 loses[^]*- anyone: with a certificate of/,
         );
         assert.doesNotMatch(preview.stdout, /\d gain/);
         const update = await stack.up();

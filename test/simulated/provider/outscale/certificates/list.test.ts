@@ -174,7 +174,7 @@ it("an older release's renewal is unknown until an update has listed it from `cr
                 ([name]) => !/^(certificateList|validCert|earlierCert|clientPath)/.test(name),
             ),
         ),
-        ...("opens" in values && {
+        ...("left" in values && {
             holders: ["operator", "ci"].map((name) => ({ name, commonName: name, until: notAfter })),
         }),
     });

@@ -65,7 +65,7 @@ describe("the table of who gets in", () => {
 
     it("names a client who leaves until that has happened, with and without credentials", async () => {
         const [stack, program] = [await openDeployed(), mfa(WITHOUT_CI)];
-        const losesClient = /- ci\s+with/;
+        const losesClient = /- ci: with/;
         await expect(stack.up(program, { failingCall: "UpdateApiAccessRule" })).rejects.toThrow(
             "UpdateApiAccessRule",
         );

@@ -54,11 +54,11 @@ test("a key that is removed, deactivated or moved is a loss, unless another name
     const account = await deployAccount(key({ expirationDate: "2099-01-01" }));
     for (const change of [{ accessKeys: {} }, key({ expirationDate: "2099-01-01", state: "INACTIVE" })])
         expect((await account.preview(change)).printed).toMatch(
-            /: 1 loses access - key ci with the id \w{20}$/,
+            /: 1 loses access - key ci: with the id \w{20}$/,
         );
     const moved = await account.preview(key({ userName: pulumi.secret("admin") }));
     expect(moved.printed).toMatch(
-        /1 loses access, 1 gains - key ci .* \+ key ci as the EIM user \[secret\], without expiry/,
+        /1 loses access, 1 gains - key ci: .* \+ key ci: as the EIM user \[secret\], without expiry/,
     );
     const adoptId = /id (\w{20})/.exec(moved.printed)?.[1];
     expect(
@@ -68,10 +68,10 @@ test("a key that is removed, deactivated or moved is a loss, unless another name
 
 test("a date that becomes a lifetime, and settings that are not known yet, count as gains", async () => {
     const account = await deployAccount(key({ expirationDate: "2031-12-01" }));
-    expect((await account.preview(MONTHS)).printed).toContain("+ key ci with a longer life, for 90d");
+    expect((await account.preview(MONTHS)).printed).toContain("+ key ci: with a longer life, for 90d");
     const lifetime = pulumi.output(pulumi.unknown as string);
     expect((await account.preview(key({ lifetime }))).printed).toContain(
-        "+ key ci with settings that are not known yet",
+        "+ key ci: with settings that are not known yet",
     );
 });
 
@@ -79,7 +79,7 @@ test("a generated key that replaces a smart card's is another key, and so is the
     const card = { csrPem: getOwnKey("ci").csrPem };
     const account = await deployAccount({ clients: { operator: EC, ada: card, ci: EC } });
     const { printed } = await account.preview({ clients: { operator: EC, ada: EC, ci: card } });
-    expect(printed).toContain(`${HEADING} 2 gain access + ada, ci with another private key`);
+    expect(printed).toContain(`${HEADING} 2 gain access + ada, ci: with another private key`);
 });
 
 test("the renewal of a given CA is no gain, but another key under its name is", async () => {
@@ -96,7 +96,7 @@ test("the renewal of a given CA is no gain, but another key under its name is", 
     );
     const other = (await currentAuthority("company")).certificatePem;
     expect((await account.preview(accept({ company: company.certificatePem, other }))).printed).toContain(
-        '+ operator with a certificate of "company"',
+        '+ operator: with a certificate of "company"',
     );
 });
 
@@ -108,8 +108,8 @@ test("a trusted session that lets keys live longer is a gain", async () => {
     });
     const show = async (change: Change) => (await account.preview(change)).printed.split(HEADING)[1];
     await account.deploy(session("90d", "60d"));
-    expect(await show(session("365d", "60d"))).toContain("+ every access key with a life of up to 365d");
-    expect(await show(session("90d", "80d"))).toContain(`+ key ${id} + with a longer life, for 80d`);
+    expect(await show(session("365d", "60d"))).toContain("+ every access key: with a life of up to 365d");
+    expect(await show(session("90d", "80d"))).toContain(`+ key ${id}: with a longer life, for 80d`);
     expect(await show(session("90d", "2031-03-20"))).toContain("with a longer life, until 2031-03-20");
     expect(await show({ trustedSession: undefined })).toContain("no longer limits");
     for (const change of [{}, session("80d", "50d"), session("90d", "2031-02-01")])

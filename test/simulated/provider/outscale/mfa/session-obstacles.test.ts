@@ -205,7 +205,7 @@ describe("in a user's unit test", () => {
         const { warnings, messages } = await stack.preview(on());
         expect([warnings, messages.join()]).toEqual([
             [],
-            expect.stringMatching(/\+ every access key +without a cert/),
+            expect.stringMatching(/\+ every access key: without a cert/),
         ]);
     });
 
@@ -216,7 +216,7 @@ describe("in a user's unit test", () => {
         await stack.update(program);
         expect((await stack.preview(program)).messages.join()).not.toContain("every access key");
         expect((await stack.preview(off)).messages.join()).toMatch(
-            /- every access key +without a certificate/,
+            /- every access key: without a certificate/,
         );
     });
 });

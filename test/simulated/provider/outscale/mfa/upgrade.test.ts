@@ -10,7 +10,7 @@ import { NO_CREDENTIALS } from "../../../../unit/provider/outscale/provider-proc
 import { deployAccount, flatten, readSerial, type Account, type Change } from "../certificates/account";
 
 const DEFAULT = { onlyClients: undefined };
-const LOSS = /- anyone with a certificate of "[^"]+", from anywhere/;
+const LOSS = /- anyone: with a certificate of "[^"]+", from anywhere/;
 
 /** What each release left out, of what matters here. 0.6.0 kept the rules of 0.2.0 as they were. */
 const OMITTED = {
@@ -60,7 +60,7 @@ describe.each(Object.entries(OMITTED))("rules without common names, stored by %s
         const operator = account.take("operator");
         const { printed } = await account.preview(DEFAULT);
         expect(printed).toMatch(LOSS);
-        expect(printed).toContain("- ci ");
+        expect(printed).toContain("- ci: ");
         expect(account.admits(first)).toBe(true);
         await account.deploy(DEFAULT);
         expect(account.take("operator")).toEqual(operator);

@@ -120,7 +120,6 @@ test.each<[string, Item, Partial<CertificateRule>[], number[]]>([
         rules: [{ issuers: ["new"] }, ...remaining].map(rule),
         recipients: new Set<string>(),
         given: new Set<string>(),
-        departed: [],
     };
     const protect = [{ name: "ada", sourceIp: "10.0.0.0/24" }];
     expect(

@@ -2,6 +2,8 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import { apiAccessPlan } from "../../../../../provider/outscale/plan/api-access-plan";
+import { computeKeyIdentifier } from "../../../../../provider/pki/x509/certificates";
+import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
 import { fingerprintSha1 } from "../../../../../provider/pki/x509/pem";
 import { authority, NOW } from "../../../../support/pki/certificates";
 import { toText } from "../../../../support/shared/results";
@@ -46,7 +48,7 @@ function tell(
         return toText(note) || undefined;
     });
 }
-const ANYONE = '  anyone                with a certificate of "gate", from anywhere';
+const ANYONE = '  anyone: with a certificate of "gate", from anywhere';
 const lines = (...text: string[]): string => text.join("\n");
 
 test("the first deployment tells everybody who gets in, and who did before it", () => {
@@ -56,8 +58,8 @@ test("the first deployment tells everybody who gets in, and who did before it", 
         lines(
             "Who gets in at the account: 2 lose access, 3 gain",
             "- everybody (0.0.0.0/0), Cockpit's own address",
-            "+ alice, bob            with their certificates, from anywhere",
-            "+ 192.0.2.10/32         with an access key alone (backup)",
+            "+ alice, bob: with their certificates, from anywhere",
+            "+ 192.0.2.10/32: with an access key alone (backup)",
         ),
     ]);
 });
@@ -83,8 +85,8 @@ test("one more is told with those who stay, and what the first closed is not tol
     expect(tell(deployments, ["everybody"])[1]).toBe(
         lines(
             "Who gets in at the account: 1 gains access, 2 unchanged",
-            "+ bob                   with their certificates, from anywhere",
-            "  alice                 with their certificates, from anywhere",
+            "+ bob: with their certificates, from anywhere",
+            "  alice: with their certificates, from anywhere",
             ANYONE,
         ),
     );
@@ -111,12 +113,12 @@ describe("one who left", () => {
         expect(left).toBe(
             lines(
                 "Who gets in at the account: 2 unchanged",
-                "  alice                 with their certificates, from anywhere",
+                "  alice: with their certificates, from anywhere",
                 ANYONE,
                 still,
             ),
         );
-        expect(remembered).toMatch(/1 gains access, 2 unchanged\n\+ carol /);
+        expect(remembered).toMatch(/1 gains access, 2 unchanged\n\+ carol: /);
         expect(remembered).toContain(still);
         expect(ended).toBeUndefined();
     });
@@ -129,8 +131,8 @@ describe("one who left", () => {
         expect(tell(deployments)[1]).toBe(
             lines(
                 "Who gets in at the account: 1 loses access, 1 unchanged",
-                "- bob                   with their certificates, from anywhere",
-                "  alice                 with their certificates, from anywhere",
+                "- bob: with their certificates, from anywhere",
+                "  alice: with their certificates, from anywhere",
             ),
         );
     });
@@ -138,7 +140,7 @@ describe("one who left", () => {
     test("and came back is one of the others", () => {
         const rules = [anyCertificate()];
         const deployments = [both, both.slice(0, 1), both].map((clients) => ({ rules, clients }));
-        expect(tell(deployments)[2]).not.toContain("still admitted");
+        expect(tell(deployments)[2]).toBeUndefined();
     });
 });
 
@@ -157,15 +159,15 @@ test("a narrower rule is a loss alone, and a wider one names the condition that 
     expect(narrower).toBe(
         lines(
             "Who gets in at the account: 1 loses access",
-            "- alice                 with their certificates, from anywhere",
-            "  alice                 with their certificates, from 192.0.2.0/24",
-            "  alice                 with their certificates, from 198.51.100.0/24",
+            "- alice: with their certificates, from anywhere",
+            "  alice: with their certificates, from 192.0.2.0/24",
+            "  alice: with their certificates, from 198.51.100.0/24",
         ),
     );
     expect(same).toBeUndefined();
-    expect(wider).toMatch(/: 1 gains access\n\+ alice .* from anywhere, no longer limited by address$/);
+    expect(wider).toMatch(/: 1 gains access\n\+ alice: .* from anywhere, no longer limited by\n.*address$/);
     expect(widest).toMatch(
-        /: 1 gains access, 1 unchanged\n\+ anyone .*"gate", from anywhere, no longer limited by common name\n/,
+        /: 1 gains access, 1 unchanged\n\+ anyone: .*"gate", from anywhere, no longer limited\n\+ +by common name\n/,
     );
 });
 
@@ -176,19 +178,19 @@ test("a CA that joins a rule is a gain, even under the name of another, or from 
         const [, text] = tell(
             [rules, [...rules, anyCertificate(pem)]].map((each) => ({ rules: each, clients: [] })),
         );
-        expect(text).toMatch(/: 1 gains access\n\+ anyone /);
+        expect(text).toMatch(/: 1 gains access\n\+ anyone: /);
     }
 });
 
 test("a holder gains through a new CA, and through a name that a rule has listed all along", () => {
     const [first, rules] = [[client("alice")], [only("alice", "root")]];
     const [, renamed, reissued] = tell([
-        { rules, clients: first },
+        { rules, clients: [client("alice", { commonName: "guest" })] },
         { rules, clients: [client("alice", { commonName: "root" })] },
         { rules: [{ ...only("alice", "root"), authorityPems: [pems.gate, pems.other] }], clients: first },
     ]);
-    expect(renamed).toMatch(/1 gains access.*\n\+ alice +with their/);
-    expect(reissued).toMatch(/\+ alice .* by the new CA "other"/);
+    expect(renamed).toMatch(/1 gains access.*\n\+ alice: with their/);
+    expect(reissued).toMatch(/\+ alice: .* by the new CA "other"/);
 });
 
 test("the rows of 0.5.0 show no change of an unchanged program, and a wider rule", () => {
@@ -223,19 +225,17 @@ test("the rows of 0.5.0 show no change of an unchanged program, and a wider rule
 
 test.each([
     [12, ""],
-    [13, " and 1 more"],
-    [200, " and 188 more"],
-])("of %d names, twelve are listed and the others counted", (count, more) => {
+    [13, ", and 1 more"],
+    [200, ", and 188 more"],
+])("of %d who stay, twelve are listed and the others counted", (count, more) => {
     const clients = Array.from({ length: count }, (_, index) => client(`c${index}`));
-    const [text = ""] = tell([{ rules: [only(...clients.map(({ name }) => name))], clients }]);
-    const told = text
-        .split("\n")
-        .slice(1, -1)
-        .join(" ")
-        .replaceAll(/[\s+]+/g, " ")
-        .trim();
+    const rules = [only(...clients.map(({ name }) => name))];
+    const [, text = ""] = tell([
+        { rules, clients },
+        { rules, clients, stays: ["Cockpit"] },
+    ]);
     const listed = Array.from({ length: 12 }, (_, index) => `c${index}`).join(", ");
-    expect(told).toBe(listed + more);
+    expect(text.replaceAll(/\s+/g, " ")).toContain(` ${listed}${more}: with their`);
     for (const line of text.split("\n")) expect(line.length).toBeLessThanOrEqual(76);
 });
 
@@ -257,12 +257,54 @@ test("what is not known yet counts as a gain, and a common name without a client
             { rules: [only("alice")], clients },
             { rules, clients },
         ])[1];
-    expect(preview(only("alice", "robot"))).toContain('+ robot                 with a certificate of "gate"');
-    expect(preview({ ...only("alice"), ipRanges: UNKNOWN })).toMatch(
-        /\+ alice .* from addresses that are not known yet/,
-    );
-    for (const rule of [only(UNKNOWN), { ...only("alice"), authorityPems: UNKNOWN }])
-        expect(preview(rule)).toMatch(/account: 1 gains access.*\n\+ .* not known yet/);
+    expect(preview(only("alice", "robot"))).toContain('+ robot: with a certificate of "gate"');
+    for (const [rule, unknown] of [
+        [only(UNKNOWN), "common names"],
+        [{ ...only("alice"), authorityPems: UNKNOWN }, "CA"],
+        [{ ...only("alice"), ipRanges: [UNKNOWN] }, "addresses"],
+    ] as const) {
+        const text = preview(rule)?.replaceAll(/\n[-+] {3}/g, " ");
+        expect(text).toMatch(/1 loses access.*\n- alice: .*, perhaps\n[+ ] .*[Nn]ot known yet/);
+        expect(text).toContain(`Not known yet: the ${unknown} of "certificate".`);
+    }
+});
+
+test("a holder's name that is not known yet is not reported as unchanged", () => {
+    const rules = [only("alice", "root")];
+    const [, text] = tell([
+        { rules, clients: [client("alice")] },
+        { rules, clients: [client("alice", { commonName: UNKNOWN })] },
+    ]);
+    expect(text).toContain("Not known yet: the common name of alice.");
+});
+
+test("a rule for any certificate does not make up for the default rule", () => {
+    const one = { rules: [anyCertificate()], clients: [] };
+    expect(tell([{ ...one, stays: ["everybody (0.0.0.0/0)"] }, one])[1]).toContain("\n- everybody");
+});
+
+test("the rows of 0.6.0 show no change of an unchanged program, and a CA that replaces its namesake", () => {
+    const clients = [client("alice", { issuer: fingerprintSha1(pems.gate) })];
+    const key = computeKeyIdentifier(parseCertificate(pems.gate).publicKey);
+    const stored = {
+        opens: [
+            { who: "alice", how: "with their certificates, from 192.0.2.0/24", authority: key },
+            { who: "anyone", how: 'with a certificate of "gate", from 192.0.2.0/24', authority: key },
+            { who: "203.0.113.7/32", how: "with an access key alone (backup)" },
+            { who: "everybody (0.0.0.0/0)", how: "with an access key alone" },
+        ],
+        holders: clients,
+        left: [],
+        authorities: { [fingerprintSha1(pems.gate)]: "gate" },
+    };
+    const preview = (pem: string, stays: readonly string[]) => {
+        const backup = { name: "backup", ipRanges: ["203.0.113.7/32"] };
+        const rules = [{ ...anyCertificate(pem), ipRanges: ["192.0.2.0/24"] }, backup];
+        return tell([{ rules, clients, stays }], [], stored)[0];
+    };
+    expect(preview(pems.gate, ["everybody (0.0.0.0/0)"])).toBeUndefined();
+    expect(preview(pems.gate, [])).toMatch(/: 1 loses access, 3 unchanged\n- everybody/);
+    expect(preview(pems.twin, [])).toMatch(/holders of certificates that "gate" issued\n\+ anyone/);
 });
 
 test("an authority that is dropped takes its holders along, and a default rule that stays is told in words", () => {
@@ -276,10 +318,10 @@ test("an authority that is dropped takes its holders along, and a default rule t
         lines(
             "Who gets in at the account: 1 loses access, 1 unchanged",
             '- holders of certificates that "other" issued',
-            "  alice                 with their certificates, from anywhere",
+            "  alice: with their certificates, from anywhere",
         ),
     );
     expect(open).toContain(
-        "+ everybody (0.0.0.0/0) with an access key alone, no longer limited by certificate",
+        "+ everybody (0.0.0.0/0): with an access key alone, no longer limited by\n+   certificate",
     );
 });
