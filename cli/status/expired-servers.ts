@@ -45,17 +45,15 @@ function listPossibleServers(
 
 function listChain({ type, access }: ComponentAccess): readonly Expiry[] {
     return access.expiries.filter(
-        ({ kind, what }) =>
-            kind === undefined &&
-            (type === "VaultCluster" || /^the (server|intermediate|root)'s certificate/.test(what)),
+        ({ kind, tier }) =>
+            kind === undefined && (type === "VaultCluster" || (tier !== undefined && tier !== "issuer")),
     );
 }
 
 /** Checks whether the authority has a server's certificate, below a root that the VaultInitialization trusts. */
 function certifiesNodes(authority: ComponentAccess, { type, access }: ComponentAccess): boolean {
     const chain = listChain(authority);
-    if (!INITIALIZATION_TYPES.includes(type) || !chain.some(({ what }) => what.startsWith("the server")))
-        return false;
+    if (!INITIALIZATION_TYPES.includes(type) || !chain.some(({ tier }) => tier === "server")) return false;
     return chain.some(
         ({ fingerprint }) =>
             fingerprint !== undefined && access.expiries.some((own) => own.fingerprint === fingerprint),

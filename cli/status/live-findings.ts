@@ -23,12 +23,12 @@ export async function listLiveFindings(
     options: LiveOptions,
 ): Promise<readonly Finding[]> {
     const findings = await checkLive(state.resources, options);
-    if (revealed === undefined || !findings.some(needsSecrets)) return findings;
-    const repeated = await checkLive(revealed.resources, options);
-    return findings.map((finding) => {
+    const canRepeat = revealed !== undefined && findings.some(({ needsSecrets }) => needsSecrets);
+    const repeated = canRepeat ? await checkLive(revealed.resources, options) : [];
+    return findings.map(({ needsSecrets = false, ...finding }) => {
         const { component, topic } = finding;
         const result = repeated.find((other) => other.component === component && other.topic === topic);
-        if (result === undefined || !needsSecrets(finding)) return finding;
+        if (result === undefined || !needsSecrets) return finding;
         const groups = (result.differences?.join(" ") ?? result.text).match(GROUP_PATH) ?? [];
         const text = [
             `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`,
@@ -41,8 +41,4 @@ export async function listLiveFindings(
         const remedy = state === "ok" ? undefined : MASKED_REMEDY;
         return { component, topic, state, text, at, remedy, ...Object.fromEntries(masked) };
     });
-}
-
-function needsSecrets({ remedy = "" }: Finding): boolean {
-    return remedy.includes("--show-secrets");
 }

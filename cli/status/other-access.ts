@@ -239,18 +239,24 @@ function describeShares({ name, outputs }: ExportedResource): Section | [] {
     };
 }
 
-/** The step in a policy's `pending` about administrators whose signatures count although it lacks them, in any release. */
+/** Releases up to 0.6.0 stored a policy's `unlistedAdmins` only in this step of `pending`. */
 const UNLISTED_STEP =
     /^(.+) ha(?:s|ve) a (?:registered key|key registered), .* not among the policy's approvers/;
 
 function describeHsmUsers({ name, outputs }: ExportedResource, all: readonly ExportedResource[]): Section {
-    const { pending, approvers, cluster } = outputs;
+    const { pending, unlistedAdmins, approvers, cluster } = outputs;
     const section = { id: "hsm-users", title: `the HSMs of "${name}", beside its policy` };
     const done = filterByToken(all, "cloudhsm:ApprovedOperation").map((each) => each.outputs);
     const steps = listTexts(pending);
     if (
         steps === undefined ||
-        hasEncrypted([pending, approvers, cluster, done.map((each) => [each.cluster, each.operation])])
+        hasEncrypted([
+            pending,
+            unlistedAdmins,
+            approvers,
+            cluster,
+            done.map((each) => [each.cluster, each.operation]),
+        ])
     )
         return { ...section, unchecked: [`former approvers and other users: they are ${NOT_KNOWN}`] };
     const created = new Map<string, Row>();
@@ -266,7 +272,9 @@ function describeHsmUsers({ name, outputs }: ExportedResource, all: readonly Exp
         if (action === "deleteUser") created.delete(who.toLowerCase());
     }
     const how = "not in the policy, but could still approve at its last update or refresh";
-    const unlisted = steps.flatMap((step) => UNLISTED_STEP.exec(step)?.[1]?.split(/, | and /) ?? []);
+    const unlisted =
+        listTexts(unlistedAdmins) ??
+        steps.flatMap((step) => UNLISTED_STEP.exec(step)?.[1]?.split(/, | and /) ?? []);
     const rows = [...unlisted.map((who) => ({ who, how })), ...created.values()];
     return { ...section, rows, unchecked: ["changes of users since the policy's last update or refresh"] };
 }

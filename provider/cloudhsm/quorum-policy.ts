@@ -39,6 +39,8 @@ export type QuorumPolicyInputs = QuorumAccessInputs;
 export interface QuorumPolicyState extends QuorumPolicyInputs {
     /** The manual steps that remain until the cluster matches the policy. */
     readonly pending: readonly string[];
+    /** The administrators who can approve although the policy lacks them. Releases up to 0.6.0 did not store them. */
+    readonly unlistedAdmins?: readonly string[];
     /** Whether an update has nothing left to do. Other approvers' steps are ignored, or the diff would persist. */
     readonly isSettled: boolean;
     /** The serial numbers of the HSMs, which identify the cluster. */
@@ -106,7 +108,8 @@ export const quorumPolicy: ResourceType<QuorumPolicyInputs, QuorumPolicyState, H
             const steps = listManualSteps(plan, createStepContext(state, client, liveState, []));
             const isSettled =
                 state.isSettled && plan.directChanges.length === 0 && isFullyApplied(plan, client.username());
-            return { id, state: { ...state, pending: [...driftNotes, ...steps], isSettled, hsmSerials } };
+            const found = { pending: [...driftNotes, ...steps], unlistedAdmins: plan.unlistedAdmins };
+            return { id, state: { ...state, ...found, isSettled, hsmSerials } };
         } finally {
             await session.close();
         }
@@ -155,6 +158,7 @@ async function applyPolicy(
         return {
             ...inputs,
             pending: listManualSteps(plan, createStepContext(inputs, client, { values }, stillUnverified)),
+            unlistedAdmins: plan.unlistedAdmins,
             isSettled: isOwnKeyVerified && isFullyApplied(plan, client.username()),
         };
     } finally {

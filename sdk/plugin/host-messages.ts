@@ -22,7 +22,7 @@ export async function installMessageRewriting(args: pulumi.Inputs): Promise<void
     allArgs.push(withoutOutputs(args));
     if (allArgs.length > 1) return;
     const reword = (text: string): string => recaser.recaseMessage(text, allArgs);
-    setWarningFormatter(reword);
+    setWarningFormatter((text, isTable) => (isTable ? recaser.recaseLogLine(text) : reword(text)));
     // Pulumi's listeners log `error.stack`. These listeners run first, and replace the stack with the message alone.
     const replaceStack = (error: unknown): void => {
         if (error instanceof Error && !BUG_ERROR_TYPES.some((ErrorType) => error instanceof ErrorType))

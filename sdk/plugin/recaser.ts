@@ -10,18 +10,11 @@ export interface Recaser {
      * stays unchanged, unless it is in backticks.
      */
     recaseMessage(text: string, inputs: unknown): string;
-    /** Converts a message whose inputs are unavailable. A single word is converted only if it is in backticks. */
+    /** Converts only what is in backticks. For tables and logs, which also quote states and services. */
     recaseLogLine(text: string): string;
 }
 
-/** The schema's names that are keywords in Python, which the generated SDK ends with an underscore. */
-const PYTHON_KEYWORDS = /^except$/;
-
-const snakeCase = (name: string): string =>
-    name
-        .replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&")
-        .toLowerCase()
-        .replace(PYTHON_KEYWORDS, "$&_");
+const snakeCase = (name: string): string => name.replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&").toLowerCase();
 const pascalCase = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
 /** The casing of Pulumi's generated SDKs, by the project's `runtime`. Other languages keep camelCase. */
@@ -68,7 +61,7 @@ export function createRecaser(runtime: string | undefined, schema: Schema): Reca
     const propertyIndex = indexProperties(schema);
     const recasePath = (text: string): string => formatPath(parsePath(text, propertyIndex, schema), recase);
 
-    // `userWords` holds the words that the user wrote in the inputs. It is undefined if the inputs are unavailable.
+    // `userWords` holds the words that the user wrote in the inputs. Without them, only code is converted.
     const rewrite = (text: string, userWords: ReadonlySet<string> | undefined): string =>
         text.replace(MESSAGE_TOKEN, (token: string, offset: number) => {
             if (token.startsWith('"')) return token;
@@ -76,15 +69,16 @@ export function createRecaser(runtime: string | undefined, schema: Schema): Reca
                 const [, name, value = ""] = ARGUMENT_CODE.exec(token) ?? [];
                 return name === undefined ? token : `\`${recasePath(name)}${rewrite(value, new Set())}\``;
             }
+            if (userWords === undefined) return token;
             const [before, after] = [text.slice(0, offset), text.slice(offset + token.length)];
-            if (isFailurePath(before, after) || isPropertyOfExample(before, after)) return recasePath(token);
-            if (userWords?.has(token) === true) return token;
             const steps = parsePath(token, propertyIndex, schema);
-            if (steps.length > 1) return isArgumentPath(steps) ? formatPath(steps, recase) : token;
+            const isInPlace = isFailurePath(before, after) || isPropertyOfExample(before, after);
+            if (!isInPlace && userWords.has(token)) return token;
+            if (steps.length > 1) return isArgumentPath(steps, isInPlace) ? formatPath(steps, recase) : token;
             // A single camelCase word counts as an argument name, unless it names a plugin setting. Plugin settings
             // belong to the stack's configuration, so they have the same name in every language.
             const isArgumentName =
-                userWords !== undefined && /[A-Z]/.test(token) && !Object.hasOwn(PLUGIN_SETTINGS, token);
+                isInPlace || (/[A-Z]/.test(token) && !Object.hasOwn(PLUGIN_SETTINGS, token));
             return isArgumentName ? formatPath(steps, recase) : token;
         });
 
@@ -146,11 +140,17 @@ function formatPath(steps: readonly Step[], recase: (name: string) => string): s
     return steps.map(({ text, kind }) => (kind === "property" ? text.replace(/\w+/, recase) : text)).join("");
 }
 
-/** Distinguishes a path such as `saml.metadata` from a host (vault.example.org) or a file name (authority.pem). */
-function isArgumentPath(steps: readonly Step[]): boolean {
-    if (steps.some(({ text, kind }) => kind === "property" && /[A-Z]/.test(text))) return true;
+/**
+ * Distinguishes a path such as `saml.metadata` from a host (dnsNames.example.org) or a file name (issuer.pem).
+ * @param isInPlace whether it stands where an argument's path does, and so may end in a misspelt name
+ */
+function isArgumentPath(steps: readonly Step[], isInPlace: boolean): boolean {
     if (steps.some(({ text }) => text.startsWith("["))) return true;
-    return steps.at(-1)?.kind === "property";
+    const last = steps.at(-1);
+    if (last?.kind === "property") return true;
+    // A file's extension has neither an underscore nor a capital letter.
+    if (last?.kind === "unknown") return isInPlace && /[_A-Z]/.test(last.text);
+    return isInPlace || steps.some(({ text, kind }) => kind === "property" && /[A-Z]/.test(text));
 }
 
 /** Returns whether the text around a token makes it the path in a validation error: `- clients: It is missing.` */

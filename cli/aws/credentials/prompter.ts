@@ -1,6 +1,6 @@
 /** Prompts the user during an AWS sign-in, on the terminal or through an askpass program. */
 import { execFile, spawn } from "node:child_process";
-import { SignInFailed } from "../sign-in/failure";
+import { PromptCancelled, SignInFailed } from "../sign-in/failure";
 import type { Prompter, Question } from "../sign-in/identity-provider";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
 import { errorCode } from "../../../provider/shared/error-code";
@@ -88,11 +88,7 @@ async function askWithMethod(method: PromptMethod, question: Question): Promise<
 /** Refuses an empty answer, which would count as a wrong password. For a choice, empty selects the default. */
 function requireAnswer(answer: string | undefined, { kind }: Question): string {
     if (answer !== undefined && (answer !== "" || kind === "choice")) return answer;
-    throw new SignInFailed(
-        "noTerminal",
-        `No ${QUESTION_NAMES[kind]} was given.`,
-        "Run this again, and enter it.",
-    );
+    throw new PromptCancelled(QUESTION_NAMES[kind]);
 }
 
 function runAskpass(path: string, question: string): Promise<string | undefined> {

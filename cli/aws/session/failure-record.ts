@@ -3,7 +3,7 @@
  * each process retried a wrong password, the identity provider would lock the account.
  */
 import { tryParseJson } from "../../../provider/shared/json";
-import { FAILURE_REASONS, SignInFailed, type FailureReason } from "../sign-in/failure";
+import { FAILURE_REASONS, PromptCancelled, SignInFailed, type FailureReason } from "../sign-in/failure";
 import { readPrivateFile, writePrivateFile } from "./private-file";
 
 export interface FailureRecord {
@@ -15,16 +15,12 @@ export interface FailureRecord {
 /** Failures that are not recorded, because another process may have a terminal, or more time to wait. */
 const PER_PROCESS_REASONS: readonly FailureReason[] = ["noTerminal", "busy"];
 
-/** Detects a cancelled prompt. Its reason is "noTerminal", but it is recorded so that nobody prompts again. */
-function isCancelled({ problem }: SignInFailed): boolean {
-    return /^No .+ was given\.$/.test(problem);
-}
-
 export function openFailureRecord(file: string): FailureRecord {
     return {
         readSince: (since) => parseFailureSince(readPrivateFile(file) ?? "", since),
         write: (failure, now) => {
-            if (PER_PROCESS_REASONS.includes(failure.reason) && !isCancelled(failure)) return;
+            // A cancelled prompt is recorded, so that nobody prompts again.
+            if (PER_PROCESS_REASONS.includes(failure.reason) && !(failure instanceof PromptCancelled)) return;
             try {
                 writePrivateFile(file, serializeFailure(failure, now));
             } catch {

@@ -41,3 +41,10 @@ export class SignInFailed extends PortcullisError {
         this.name = "SignInFailed";
     }
 }
+
+/** The user was asked, and gave no answer. */
+export class PromptCancelled extends SignInFailed {
+    constructor(question: string) {
+        super("noTerminal", `No ${question} was given.`, "Run this again, and enter it.");
+    }
+}

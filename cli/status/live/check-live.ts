@@ -19,7 +19,14 @@ import { listQuorumProbes } from "./cloudhsm";
 import { restoreDeclared } from "./declared";
 import { groupBy } from "../../../provider/shared/group-by";
 import { listOutscaleProbes } from "./outscale";
-import type { LiveFinding, LiveOptions, Probe, ProbeContext, Verdict } from "./probe";
+import {
+    markSecretNeed,
+    type LiveFinding,
+    type LiveOptions,
+    type Probe,
+    type ProbeContext,
+    type Verdict,
+} from "./probe";
 import { listClusterProbes } from "./vault/cluster";
 import { listRoleProbes } from "./vault/roles";
 import { listSnapshotProbes } from "./vault/snapshots";
@@ -117,7 +124,12 @@ async function runProbe(
         verdict = await raceWithAbort(signal, run(context));
     } catch (error) {
         const { problem, remedy } = explainError(error);
-        verdict = { state: "unknown", text: `Cannot check ${subject}. ${problem}`, remedy };
+        verdict = {
+            state: "unknown",
+            text: `Cannot check ${subject}. ${problem}`,
+            remedy,
+            ...markSecretNeed(error),
+        };
     }
     // Both texts may quote a service.
     const { text, remedy } = verdict;
@@ -149,7 +161,12 @@ function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
         );
         return [[key, items] as const];
     });
-    return { ...mergeVerdicts(first, second), ...Object.fromEntries(lists) };
+    const needsSecrets = first.needsSecrets ?? second.needsSecrets;
+    return {
+        ...mergeVerdicts(first, second),
+        ...(needsSecrets && { needsSecrets }),
+        ...Object.fromEntries(lists),
+    };
 }
 
 function mergeVerdicts(first: LiveFinding, second: LiveFinding): LiveFinding {

@@ -10,6 +10,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { groupBy } from "../../../provider/shared/group-by";
 import { parseComponentUrn } from "../../../provider/engine/stored-resources";
+import { EncryptedOutput } from "./probe";
 
 export interface DeployedComponent {
     readonly name: string;
@@ -51,13 +52,17 @@ export function parseOutputs<T>({ name, outputs }: ExportedResource, schema: z.Z
     const result = schema.safeParse(outputs);
     if (result.success) return result.data;
     const properties = [...new Set(result.error.issues.map(({ path }) => String(path[0] ?? "outputs")))];
-    const isEncrypted = properties.some((property) => hasEncrypted(outputs[property]));
+    const parts = { code: "InvalidInput", property: name } as const;
+    const subject = `${joinNames(properties)} of ${name}`;
+    if (properties.some((property) => hasEncrypted(outputs[property])))
+        throw new EncryptedOutput({
+            ...parts,
+            problem: `The state has only an encrypted value for ${subject}.`,
+            remedy: "Export the state with `pulumi stack export --show-secrets`.",
+        });
     throw new PortcullisError({
-        code: "InvalidInput",
-        property: name,
-        problem: `The state has ${isEncrypted ? "only an encrypted" : "no usable"} value for ${joinNames(properties)} of ${name}.`,
-        remedy: isEncrypted
-            ? "Export the state with `pulumi stack export --show-secrets`."
-            : "Finish a `pulumi up`, and export the state again.",
+        ...parts,
+        problem: `The state has no usable value for ${subject}.`,
+        remedy: "Finish a `pulumi up`, and export the state again.",
     });
 }

@@ -14,6 +14,8 @@ export interface Verdict extends Pick<Finding, "differences" | "additions" | "un
     readonly remedy?: string;
     /** When the snapshot was saved, or last restored: ISO 8601. */
     readonly at?: string;
+    /** Set if the check could not read a secret of the state. No report has this. */
+    readonly needsSecrets?: boolean;
 }
 
 /** The answer to one topic for one component. No two findings of a component have the same topic. */
@@ -94,11 +96,18 @@ export async function joinParts(parts: Promise<Part>[], unchanged: string, remed
     if (failure === undefined || differences.length > 0) return verdict;
     if (failure instanceof PortcullisError) {
         const text = `The check is incomplete. ${failure.problem}`;
-        return { ...verdict, state: "unknown", text, remedy: failure.remedy };
+        return { ...verdict, state: "unknown", text, remedy: failure.remedy, ...markSecretNeed(failure) };
     }
     // Throws any other failure, for the caller to explain.
     await Promise.all(parts);
     return verdict;
+}
+
+/** A check needs an output that only an export with its secrets has. */
+export class EncryptedOutput extends PortcullisError {}
+
+export function markSecretNeed(error: unknown): Pick<Verdict, "needsSecrets"> {
+    return error instanceof EncryptedOutput ? { needsSecrets: true } : {};
 }
 
 /** Joins the first few sentences, and counts the rest. */

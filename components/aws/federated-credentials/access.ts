@@ -33,6 +33,8 @@ export interface TrustingRole
     readonly principal?: string;
     /** The conditions that are only compared as text. */
     readonly restrictions?: readonly string[];
+    /** Whether one of the `restrictions` tests the subject. */
+    readonly restrictsSubject?: boolean;
     /** Whether its trust policy is not known, so that it may admit anybody. Default: false. */
     readonly isUnread?: boolean;
 }

@@ -106,7 +106,7 @@ function readConditions(
     const host = principal.slice(principal.indexOf("/") + 1).toLowerCase();
     const required: Record<string, string[]> = {};
     const excludedClaims: Record<string, string[]> = {};
-    const restrictions = [...common];
+    const unsorted: Clause["conditions"][number][] = [];
     for (const condition of conditions) {
         const { operator, key, values } = condition;
         const isClaim = principal.includes(":oidc-provider/") && key.startsWith(`${host}:`);
@@ -125,7 +125,7 @@ function readConditions(
         if (isPresent && operator === "Null" && values.join() === "false") continue;
         if (isPatterns && not && isClaim) (excludedClaims[name] ??= []).push(...values);
         else if (isPatterns && !not && !(name in required)) required[name] = [...values];
-        else restrictions.push(`the condition ${formatCondition(condition)}`);
+        else unsorted.push(condition);
     }
     const { sub: subjects, aud: clientIds, "saml:aud": pages, ...others } = required;
     const { "sts:rolesessionname": sessionNames, "sts:sourceidentity": sourceIdentities, ...claims } = others;
@@ -133,7 +133,8 @@ function readConditions(
     const lists = { subjects, clientIds, sessionNames, sourceIdentities, claims, excludedClaims };
     return {
         ...lists,
-        restrictions,
+        restrictions: [...common, ...unsorted.map((each) => `the condition ${formatCondition(each)}`)],
+        restrictsSubject: unsorted.some(({ key }) => key.endsWith(":sub")),
         ...(signInRegions?.includes("*") === false && { signInRegions }),
         encryptedAssertions: pages?.some((page) => page.includes("/acs/")) ?? false,
     };

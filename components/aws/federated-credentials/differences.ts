@@ -164,8 +164,7 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
             ),
         );
     // Such a test is one of the restrictions, and so the role does not admit every subject.
-    const hasOtherTest =
-        !way.subjects && way.restrictions?.some((text) => /^the condition \S+ \S+:sub /.test(text));
+    const hasOtherTest = !way.subjects && way.restrictsSubject;
     return [
         ...(hasOtherTest === true ? [] : compare("subjects", "the subject", (role) => role.subjects)),
         ...compare("oidc.clientIds", "the client ID", (role) => role.clientIds ?? ["*"]),

@@ -171,6 +171,7 @@ function describeCurrent({ certificates }: ChainHistory, trust: TrustSummary | u
             return {
                 ...shared,
                 what: `the ${tier}'s certificate`,
+                tier,
                 ...describeRenewal(tier, chain, hasNextRoot ? formatRootMove() : undefined),
             };
         }),

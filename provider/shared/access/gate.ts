@@ -91,6 +91,8 @@ export const expirySchema = z.object({
     kind: z.enum(["handover", "replaced"]).optional(),
     /** The SHA-256 fingerprint of a certificate that other components may have too. It is then listed once. */
     fingerprint: z.string().optional(),
+    /** Which certificate of an offline-signed chain it is. */
+    tier: z.string().optional(),
     /** The conditions of the entries that end with it, if they were described before the date was known. */
     ends: z.record(z.string(), z.string()).optional(),
     /** Whether `renewal` is still necessary after another component has renewed the same certificate. */

@@ -74,6 +74,7 @@ export function toStoreError(
     features: StoreFeatures,
 ): StoreFailed {
     if (error instanceof StoreFailed) return error;
-    const reason = error instanceof Error ? `${error.name}: ${error.message}` : "unknown";
-    return new StoreFailed(operation, subject, reason, error, features);
+    const answer =
+        error instanceof Error ? { code: error.name, message: error.message } : { message: "unknown" };
+    return new StoreFailed(operation, subject, answer, error, features);
 }

@@ -64,7 +64,7 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
                 const [firstError] = Errors;
                 if (firstError !== undefined) {
                     const { Key = "an object", Code = "no reason given" } = firstError;
-                    throw new StoreFailed("DeleteObjects", Key, Code);
+                    throw new StoreFailed("DeleteObjects", Key, { code: Code });
                 }
             }
         },
@@ -86,15 +86,15 @@ async function listObjects(
         const page = await call("ListObjectsV2", `${Bucket}/${prefix}`, () => client.send(command));
         for (const { Key, Size, LastModified } of page.Contents ?? []) {
             if (Key === undefined || Size === undefined || LastModified === undefined) {
-                const reason = "an object without name, size or time";
-                throw new StoreFailed("ListObjectsV2", Bucket, reason);
+                const message = "an object without name, size or time";
+                throw new StoreFailed("ListObjectsV2", Bucket, { message });
             }
             objects.push({ key: Key, size: Size, lastModified: LastModified });
         }
         if (page.IsTruncated !== true) return objects;
         continuationToken = page.NextContinuationToken;
         if (continuationToken === undefined || continuationToken === "") {
-            throw new StoreFailed("ListObjectsV2", Bucket, "the list was cut short");
+            throw new StoreFailed("ListObjectsV2", Bucket, { message: "the list was cut short" });
         }
     }
 }
@@ -110,7 +110,7 @@ async function writeOnce(
     } catch (error) {
         if (!(error instanceof Error) || error.name !== "NotImplemented") throw error;
         if ((await listObjects(s3, key)).some((object) => object.key === key))
-            throw new StoreFailed("PutObject", key, "PreconditionFailed: it exists");
+            throw new StoreFailed("PutObject", key, { code: "PreconditionFailed", message: "it exists" });
         await send({});
     }
 }
@@ -175,12 +175,14 @@ class MultipartUpload implements Upload {
             this.s3.client.send(command),
         );
         if (UploadId !== undefined) return UploadId;
-        throw new StoreFailed("CreateMultipartUpload", this.key, "the response has no upload ID");
+        throw new StoreFailed("CreateMultipartUpload", this.key, {
+            message: "the response has no upload ID",
+        });
     }
 
     async #send(Body: Uint8Array, PartNumber: number, uploadId: Promise<string>): Promise<S3.CompletedPart> {
         if (PartNumber > MAX_PARTS) {
-            throw new StoreFailed("UploadPart", this.key, `the limit is ${MAX_PARTS} parts`);
+            throw new StoreFailed("UploadPart", this.key, { message: `the limit is ${MAX_PARTS} parts` });
         }
         const part = { ...this.#object, UploadId: await uploadId, PartNumber, Body };
         const command = new this.s3.sdk.UploadPartCommand({ ...part, ...checksumParams(this.s3, "CRC32") });

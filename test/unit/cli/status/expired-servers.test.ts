@@ -5,8 +5,8 @@ import type { ComponentAccess } from "../../../../provider/read-access";
 import type { Expiry } from "../../../../provider/shared/access/gate";
 
 const at = "2027-01-01T00:00:00Z";
-const ENDED = { what: "the server's certificate", at, renewal: "" };
-const ROOT = { what: "the root's certificate", at: "2030-01-01", renewal: "", fingerprint: "root" };
+const ENDED = { what: "", tier: "server", at, renewal: "" };
+const ROOT = { what: "", tier: "root", at: "2030-01-01", renewal: "", fingerprint: "root" };
 
 function describeComponent(type: string, name: string, ...expiries: Expiry[]): ComponentAccess {
     const gate = {

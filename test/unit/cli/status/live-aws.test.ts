@@ -196,6 +196,7 @@ describe("a role of FederatedCredentials", () => {
         expect(await checkRole(BY_HAND, secret)).toMatchObject({
             state: "unknown",
             remedy: expect.stringContaining("--show-secrets"),
+            needsSecrets: true,
             additions: { length: 2 },
         });
         expect(await checkRole({ ListAttachedRolePolicies: "" }, secret)).toMatchObject({

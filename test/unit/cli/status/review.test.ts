@@ -413,8 +413,13 @@ describe("recovery shares", () => {
 });
 
 describe("the HSMs", () => {
+    test("still accept the administrators that the policy's state lists, whatever its steps say", () => {
+        const { listRows } = review(change("quorum", { quorum: { unlistedAdmins: ["eve"], pending: [] } }));
+        expect(listRows("hsm-users")?.join()).toContain("eve: not in the policy");
+    });
+
     test.each([["eve"], ["eve", "fay", "gil"]])(
-        "still accept approvers who have left the policy: %s",
+        "still accept approvers who have left the policy, in a state of release 0.6.0: %s",
         (...names) => {
             const user = {
                 role: "admin",

@@ -23,7 +23,6 @@ describe("a message", () => {
         ["`protect` names the operator", "`protect` names the operator", "`Protect` names the operator"],
         ["Remove `retainOnDelete`.", "Remove `retain_on_delete`.", "Remove `RetainOnDelete`."],
         ["Add it to dnsNames.", "Add it to dns_names.", "Add it to DnsNames."],
-        ["Remove `except`.", "Remove `except_`.", "Remove `Except`."],
         ["saml.metadata has ended", "saml.metadata has ended", "Saml.Metadata has ended"],
         [
             "Give { path, passphraseVariable }.",
@@ -57,6 +56,8 @@ describe("a message", () => {
         "Cannot reach vault.example.org or vault.internal, or read authority.pem and /etc/caBundle.",
         "See https://example.org/dnsNames?keyType=1 and --dnsNames.",
         "spec.dnsNames is invalid",
+        "Cannot reach dnsNames.example.org, or read caBundle.pem.",
+        refused("issuer.pem: It has expired."),
         "Access goes to:\n  - operator: from anywhere",
         "Give { operator: {}, ci: {} }.",
     ])("stays: %s", (text) => {
@@ -73,7 +74,9 @@ describe("a message", () => {
         ).toBe("Use breakGlass, or set common_name or `guard.break_glass`.");
     });
 
-    it("whose inputs are not at hand keeps every single word outside backticks", () => {
+    it("whose inputs are not at hand keeps everything outside backticks", () => {
+        const row = "- saml.metadata: { commonName }, from dnsNames.example.org";
+        expect(go?.recaseLogLine(row)).toBe(row);
         expect(python?.recaseLogLine("breakGlass gets in until `onlyClients` is set")).toBe(
             "breakGlass gets in until `only_clients` is set",
         );
@@ -88,14 +91,13 @@ describe("a path", () => {
     it.each(Object.keys(schema.resources))("is rewritten at every place in the arguments of %s", (type) => {
         for (const { path } of schemaPositions(schema, type)) {
             expect(python?.recaseLogLine(`\`${path}\``)).toBe(
-                `\`${path
-                    .replace(/[A-Z]/g, "_$&")
-                    .toLowerCase()
-                    .replace(/\bexcept\b/, "except_")}\``,
+                `\`${path.replace(/[A-Z]/g, "_$&").toLowerCase()}\``,
             );
             expect(go?.recasePath(path)).not.toMatch(/(?:^|\.)[a-z]/);
             // Pulumi has rules of its own for acronyms and for Python's keywords, which no other name needs so far.
-            expect(path).not.toMatch(/[A-Z]{2}|\b(?:as|class|from|global|import|in|is|lambda|pass|with)\b/);
+            expect(path).not.toMatch(
+                /[A-Z]{2}|\b(?:as|class|except|from|global|import|in|is|lambda|pass|with)\b/,
+            );
         }
     });
 });

@@ -54,9 +54,7 @@ test(
         const stack = await deploy(program());
         const { messages } = await stack.preview(program({ domains: ["apps.example.org", HOST] }));
         expect(messages.join()).toContain(`adds *.${HOST}`);
-        await expect(preview(program({ serverName: HOST }))).rejects.toThrow(
-            new RegExp(`ProductionVault "main-pki" is refused.* ${folder}/vault.pem: .*${HOST}`, "s"),
-        );
+        await expect(preview(program({ serverName: HOST }))).rejects.toThrow(`Not valid for ${HOST},`);
     },
     LIMIT,
 );

@@ -12,7 +12,8 @@ test.each([
     ["InvalidBucketName: Bucket name shouldn't contain '/'", /only the bucket's name/],
     ["AccessDenied: Access Denied", /^Give the role s3:ListBucket /],
 ])("%s", (why, remedy) => {
-    const failed = new StoreFailed("ListObjectsV2", "bucket/", why);
+    const [code = "", message = ""] = why.split(": ");
+    const failed = new StoreFailed("ListObjectsV2", "bucket/", { code, message });
     expect(failed.problem).toBe(`S3 call failed: ListObjectsV2 of bucket/ (${why}).`);
     expect(failed.remedy).toMatch(remedy);
 });

@@ -102,7 +102,8 @@ test.each([
 ])("a save that meets %s %d times leaves %d objects", async (reason, times, objects) => {
     jest.spyOn(Math, "random").mockReturnValue(0);
     const upload = store.upload.bind(store);
-    const refuseName = () => Promise.reject(new StoreFailed("CompleteMultipartUpload", "name", reason));
+    const refuseName = () =>
+        Promise.reject(new StoreFailed("CompleteMultipartUpload", "name", { code: reason }));
     jest.spyOn(store, "upload").mockImplementation((key) => ({
         ...upload(key),
         ...(store.aborted.length < times && { complete: refuseName }),
