@@ -2,6 +2,7 @@
 import type {
     AccessReport,
     AccessSource,
+    CertificateReport,
     CertificateSummary,
     KeyReport,
     Loss,
@@ -65,7 +66,6 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
     const callerRows = recentCalls && buildCallerRows(recentCalls, formatIds, limits.names);
     // Without identities, "nobody would lose access" would seem to speak of the callers in the log.
     const isCallsOnly = recentCalls !== undefined && report.identities.length === 0;
-    const certificateRows = buildCertificateRows(report, context);
     const sections = [
         formatColumns(
             [[formatHeadline(report.source)], ...buildAccountRows(report), [`Checked for ${report.at}.`]],
@@ -82,9 +82,7 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
               ]
             : []),
         ...(isCallsOnly ? [] : [renderTable("IDENTITIES", buildIdentityRows(report, context))]),
-        ...(certificateRows.length === 0
-            ? []
-            : [renderTable("OTHER CERTIFICATES THAT ARE STILL ADMITTED", certificateRows)]),
+        ...buildCertificateTables(report, context).map(([title, rows]) => renderTable(title, rows)),
         renderSection("ACCESS RULES", renderRules(report, context)),
         ...(isCallsOnly
             ? []
@@ -134,21 +132,35 @@ function formatHeadline(source: AccessSource): string {
 const STATUS_LABELS = { current: "not protected", earlier: "replaced", removed: "client removed" };
 
 /** Leaves out the current certificates of the identities, which have their own section. */
-function buildCertificateRows(
+function buildCertificateTables(
     { certificates = [], identities }: AccessReport,
+    context: RenderContext,
+): readonly (readonly [string, Rows])[] {
+    const names = new Set(identities.map(({ name }) => name));
+    const others = certificates.filter(({ holder, status }) => status !== "current" || !names.has(holder));
+    const undetermined = others
+        .filter(({ by }) => by.length === 0)
+        .map((item) => ({ ...item, by: item.undetermined }));
+    return Object.entries({
+        "OTHER CERTIFICATES THAT ARE STILL ADMITTED": buildCertificateRows(others, context),
+        "REFUSED, UNLESS A CA WITHOUT A KNOWN CERTIFICATE IS THEIRS": buildCertificateRows(
+            undetermined,
+            context,
+        ),
+    }).filter(([, rows]) => rows.length > 0);
+}
+
+function buildCertificateRows(
+    certificates: readonly CertificateReport[],
     { formatIds, limits }: RenderContext,
 ): Rows {
-    const names = new Set(identities.map(({ name }) => name));
     const rows = certificates
-        .filter(({ by, undetermined }) => by.length + undetermined.length > 0)
-        .filter(({ holder, status }) => status !== "current" || !names.has(holder))
-        .map(({ holder, status, serialNumber, notAfter, by, undetermined }) => [
+        .filter(({ by }) => by.length > 0)
+        .map(({ holder, status, serialNumber, notAfter, by }) => [
             holder,
             shortenSerial(serialNumber ?? "-"),
             STATUS_LABELS[status],
-            by.length > 0
-                ? `until ${notAfter.slice(0, 10)}, by ${formatIds(by)}`
-                : `undetermined: only if the unknown CA of ${formatIds(undetermined)} issued it`,
+            `until ${notAfter.slice(0, 10)}, by ${formatIds(by)}`,
         ]);
     const omitted = rows.length - limits.names;
     return omitted > 0

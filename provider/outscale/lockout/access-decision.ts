@@ -63,6 +63,8 @@ export interface RuleVerdict {
     readonly reason: string;
     /** The problem with the certificate or its authority, if that is the only reason for the refusal. */
     readonly fault?: string;
+    /** Set if the rule does not list the certificate's common name. */
+    readonly isNameRefused?: true;
 }
 
 /** Whether an identity is admitted, by which rules, and from where. */
@@ -167,7 +169,7 @@ function evaluateCertificate(
     const commonName = readIdentityName(identity);
     if (!allowsName(rule, commonName)) {
         const reason = `the certificate's CN ${commonName ?? "(none)"} is not among ${rule.cns.join(", ")}`;
-        return conclude("refused", reason);
+        return { ...conclude("refused", reason), isNameRefused: true };
     }
     const failures: string[] = [];
     let firstProblem: string | undefined;

@@ -152,7 +152,7 @@ function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     );
     if (lockedOut.length === 0 || (isTotal && lockedOut.length < identities.length)) return undefined;
     const isRefusedByCommonName = ({ after }: Lockout) =>
-        after.rules.some(({ reason }) => reason.includes("CN "));
+        after.rules.some(({ isNameRefused }) => isNameRefused);
     const authorityArgument = hints.isMade
         ? "`keepPrevious: true` and one generation at a time"
         : "the old CA in `authority.certificates`";

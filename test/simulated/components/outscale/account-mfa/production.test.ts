@@ -276,7 +276,7 @@ describe("a preview in which the stack has no key for Pulumi", () => {
     test("only warns without credentials, as for a pull request", () => {
         const own = { hasSettings: false, certificates: [], mayBeRenewed: false };
         expect(checkOwnAccess(own, { rules: [], protect: [] }, [], new Date())).toEqual({
-            warning: expect.stringContaining("was not checked"),
+            warning: { text: expect.stringContaining("was not checked"), kind: "unknown" },
         });
     });
 
