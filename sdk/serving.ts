@@ -4,24 +4,34 @@ import { exitWithEngine, getEngineAddress } from "../provider/engine/engine-watc
 import { PortcullisError } from "../provider/shared/errors";
 import { REGISTRY, type RegistryEntry } from "../provider/registry";
 import { InitializationError, createProvider, type ResourceProvider } from "../provider/engine/serve";
-import { readRunningStack } from "../provider/engine/classes/root-resource";
+import { readRunningStack, sendLog } from "../provider/engine/classes/root-resource";
+import type { LogEntry } from "../provider/shared/text/marks";
 
 /** The resources that this run has declared. Each deployment has its own process, so runs never share this. */
 const declared = new Declarations();
 declared.findRunningStack = () => readRunningStack(getEngineAddress());
 const registry: Readonly<Record<string, RegistryEntry>> = REGISTRY;
+/** Each message waits for the one before it. */
+let lastLog = Promise.resolve();
 
 /**
- * Returns the provider for a resource type, and makes this process exit when the Pulumi engine does. `log` receives
- * messages for the user; by default they are printed.
+ * Returns the provider for a resource type, and makes this process exit when the Pulumi engine does.
+ * @param edit rewrites each message for the user. Default: none
  * @throws PortcullisError if this version of the package has no such type
  */
-export function provider(token: string, log?: (text: string) => void): ResourceProvider {
+export function provider(token: string, edit?: (text: string) => Promise<string>): ResourceProvider {
     exitWithEngine();
     const entry = Object.hasOwn(registry, token) ? registry[token] : undefined;
     if (entry !== undefined) {
         const { type, connect, explain, completeConfig } = entry;
-        return createProvider(type, connect, declared, explain, log, undefined, completeConfig);
+        const write = (message: LogEntry): Promise<void> =>
+            (lastLog = lastLog.then(async () =>
+                sendLog(getEngineAddress(), {
+                    ...message,
+                    text: (await edit?.(message.text)) ?? message.text,
+                }),
+            ));
+        return createProvider(type, connect, declared, explain, write, undefined, completeConfig);
     }
     throw new PortcullisError({
         code: "InvalidInput",

@@ -1,13 +1,6 @@
 /** Formats the output of `pulumi preview` as a GitHub pull request comment. Refusals (rejected inputs) come first. */
 import { escapeMultiline, escapeControls } from "../../provider/shared/text/escape-controls";
-import {
-    type Outcome,
-    type Removal,
-    parsePreviewOutput,
-    type PolicyViolation,
-    type PreviewOutput,
-    type Refusal,
-} from "./preview-output";
+import { parsePreviewOutput, type Outcome, type PreviewOutput } from "./preview-output";
 import { fitTables } from "./preview-tables";
 import { decideVerdict, type Verdict } from "./preview-verdict";
 import {
@@ -27,8 +20,12 @@ export interface Preview {
     readonly localProject?: string | undefined;
 }
 
-/** The example workflow (examples/pull-requests) searches for this exact line, to avoid posting a needless comment. */
+/** The example workflow (examples/pull-requests) searches for these exact lines, to avoid posting a needless comment. */
 const NO_CHANGES = "Nothing would change.";
+const NO_VISIBLE_CHANGES = "No resource would change. Pulumi does not show every change of an output.";
+
+const ADVICE =
+    "Give `portcullis comment` the whole output of `pulumi preview --color never --non-interactive 2>&1`";
 
 /** GitHub limits a comment to 65,536 characters. */
 const MAX_LENGTH = 60_000;
@@ -66,24 +63,36 @@ export function formatPreviewComment(request: Preview): string {
     const { stack, outcome, output } = request;
     const preview = parsePreviewOutput(escapeMultiline(output), outcome);
     const verdict = judgePreview(request, preview);
-    const summary = hasNothingToReport(verdict, preview) ? NO_CHANGES : formatSummary(preview.summary);
-    const isCaution = (warning: string): boolean => warning.startsWith(OPEN_TO_STRANGERS);
+    const unchanged = preview.hasSameOutputs ? NO_CHANGES : NO_VISIBLE_CHANGES;
+    const summary = hasNothingToReport(verdict, preview) ? unchanged : formatSummary(preview.summary);
+    const listWarnings = (kind: "CAUTION" | "WARNING") =>
+        preview.warnings
+            .filter(([, mark]) => (mark?.openToStrangers ? "CAUTION" : "WARNING") === kind)
+            .map(
+                ([text]) =>
+                    () =>
+                        formatAlert(kind, undefined, text),
+            );
     // Each block is a function, so that blocks beyond the length limit are never formatted.
     const messages = [
-        ...(preview.problem === undefined ? [] : [() => formatProblem(preview)]),
-        ...preview.refusals.map((refusal) => () => formatRefusal(refusal)),
-        ...preview.warnings
-            .filter(isCaution)
-            .map((warning) => () => formatAlert("CAUTION", undefined, warning)),
-        ...preview.removals.map((removal) => () => formatRemoval(removal)),
+        ...formatProblem(preview, verdict).map((text) => () => text),
+        ...preview.refusals.map(
+            ({ resource, reason }) =>
+                () =>
+                    formatAlert("CAUTION", resource && formatInlineCode(resource), reason),
+        ),
+        ...listWarnings("CAUTION"),
+        ...preview.removedGates.map(
+            ({ type, name, effect }) =>
+                () =>
+                    `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`,
+        ),
         ...preview.violations.map((violation) => () => formatViolation(violation)),
         ...preview.errors.map((error) => () => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
-        ...preview.warnings
-            .filter((warning) => !isCaution(warning))
-            .map((warning) => () => formatAlert("WARNING", undefined, warning)),
+        ...listWarnings("WARNING"),
     ];
     // The tables have their own share of the comment, so that no number of messages crowds them out.
-    const tables = fitTables(preview.accessTables, MAX_TABLES_LENGTH).map(
+    const tables = fitTables(preview.tables, MAX_TABLES_LENGTH).map(
         (table) => () => formatCodeBlock(table, "diff"),
     );
     const outputs = formatCodeBlock(truncate(`Outputs:\n${preview.outputs}`, MAX_LENGTH / 12));
@@ -120,18 +129,16 @@ function describeProject(
         : [`Project ${formatInlineCode(localProject)}, according to Pulumi.yaml: the output names none.`];
 }
 
-function formatProblem({ problem = "" }: PreviewOutput): string {
-    return (
-        `> [!CAUTION]\n> **This comment may lack changes of access.** The text ${problem}. ` +
-        "Give `portcullis comment` the whole output of `pulumi preview --color never --non-interactive 2>&1`."
-    );
+function formatProblem({ problem, hasResults }: PreviewOutput, { verdict }: Verdict): readonly string[] {
+    const start = "> [!CAUTION]\n> **This comment may lack changes of access.** The text";
+    if (problem !== undefined) return [`${start} ${problem}. ${ADVICE}.`];
+    if (hasResults || verdict !== "passed") return [];
+    return [
+        `${start} has no sign that this version of pulumi-portcullis ran. ${ADVICE}, from the same version.`,
+    ];
 }
 
-function formatRefusal({ resource, reason }: Refusal): string {
-    return formatAlert("CAUTION", formatInlineCode(resource), reason);
-}
-
-function formatViolation({ level, policy, resource, message }: PolicyViolation): string {
+function formatViolation({ level, policy, resource, message }: PreviewOutput["violations"][number]): string {
     const title = `${formatInlineCode(policy)} (${level}) on ${formatInlineCode(resource)}`;
     return formatAlert(level === "advisory" ? "WARNING" : "CAUTION", title, message);
 }
@@ -141,10 +148,10 @@ function formatSummary(lines: readonly string[]): string {
     return items.join("\n");
 }
 
-function hasNothingToReport({ verdict }: Verdict, preview: PreviewOutput): boolean {
-    const { summary, violations, warnings, accessTables, outputs } = preview;
-    const findings = violations.length + warnings.length + accessTables.length + outputs.length;
-    return verdict === "passed" && findings === 0 && summary.every((line) => /^\d+ unchanged$/.test(line));
+function hasNothingToReport({ complete }: Verdict, preview: PreviewOutput): boolean {
+    const { summary, violations, warnings, tables, outputs } = preview;
+    const findings = violations.length + warnings.length + tables.length + outputs.length;
+    return complete && findings === 0 && summary.every((line) => /^\d+ unchanged$/.test(line));
 }
 
 /** Appends whole blocks until the length limit. A truncated block would lose the backticks that escape its text. */
@@ -178,10 +185,6 @@ function formatVerdict(found: Verdict, { warnings }: PreviewOutput, outcome?: Ou
         .join(". ");
 }
 
-function formatRemoval({ type, name, effect }: Removal): string {
-    return `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`;
-}
-
 /** Formats a GitHub alert. `title` is trusted Markdown; `text` is untrusted, and is formatted as code. */
 function formatAlert(kind: "CAUTION" | "WARNING", title: string | undefined, text: string): string {
     const titleLines = title === undefined ? [] : [`**${title}**`, ""];
@@ -210,7 +213,11 @@ function formatInlineCode(text: string): string {
 /** Formats text as a code block, with a fence that is longer than any run of backticks in the text. */
 function formatCodeBlock(text: string, language = "text"): string {
     const fence = "`".repeat(Math.max(3, longestBacktickRun(text) + 1));
-    return `${fence}${language}\n${text}\n${fence}`;
+    // A quoted line must not pass for one of those that the workflow searches for.
+    const lines = text
+        .split("\n")
+        .map((line) => (line === NO_CHANGES || line === NO_VISIBLE_CHANGES ? ` ${line}` : line));
+    return [fence + language, ...lines, fence].join("\n");
 }
 
 function longestBacktickRun(text: string): number {

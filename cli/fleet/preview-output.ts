@@ -1,163 +1,125 @@
-/** Parses the output of `pulumi preview` into refusals, policy violations, messages and a summary. */
-import { extractAccessTables, MACHINE_WARNING, startsAccessTable } from "../../sdk/fleet/messages";
+/** Reads the output of `pulumi preview`: Pulumi's own layout, and the marks of this package's results. */
 import { GATE_TYPES } from "../../provider/catalogue";
 import { parseUrn } from "../../provider/engine/engine-names";
-import { parseHeading } from "../../provider/shared/access/table";
+import { hasSign, splitMark, type Mark } from "../../provider/shared/text/marks";
+import { MACHINE_WARNING } from "../../sdk/fleet/messages";
+import { DIFF_STEP, splitBlocks, VIOLATION, type Block } from "./preview-blocks";
 import { readLog } from "./preview-log";
-import { DIFF_STEP, INDENT, isDiff, splitSections, type Sections } from "./preview-sections";
 
-/** A resource or component whose inputs were rejected, and the reason. */
-export interface Refusal {
-    readonly resource: string;
-    readonly reason: string;
-}
-
-export interface PolicyViolation {
-    /** `mandatory` fails the preview; `advisory` does not. */
-    readonly level: string;
-    readonly policy: string;
-    readonly resource: string;
-    readonly message: string;
-}
-
-export interface Removal {
-    readonly type: string;
-    readonly name: string;
-    /** Completes "Removing it". */
-    readonly effect: string;
-}
-
-export interface PreviewOutput {
-    readonly project: string | undefined;
-    /** Why the other fields may be incomplete. Completes "The text". */
-    readonly problem: string | undefined;
-    readonly isRefused: boolean;
-    readonly refusals: readonly Refusal[];
-    readonly violations: readonly PolicyViolation[];
-    /** The errors that are not refusals. */
-    readonly errors: readonly string[];
-    readonly warnings: readonly string[];
-    /** The tables of who gains and loses access, one for each gate that changes. */
-    readonly accessTables: readonly string[];
-    /** The gates that the program no longer declares. No code of theirs runs, so they print nothing themselves. */
-    readonly removals: readonly Removal[];
-    /** The stack's outputs that change, as Pulumi shows them. */
-    readonly outputs: string;
-    /** The lines that count the resources by kind of change. */
-    readonly summary: readonly string[];
-    /** All remaining output, in its original order. */
-    readonly rest: string;
-}
+export type Outcome = "success" | "failure";
+export type PreviewOutput = ReturnType<typeof parsePreviewOutput>;
 
 /** The generic error that the engine prints after the real errors. */
 const GENERIC_ERROR = "preview failed";
+const SUMMARY_LINE =
+    /^([-+~<>= ]*\d+ to [a-z-]+|(\d+ changes?(\. |$))?(\d+ unchanged)?|\d+ (errored|awaiting))$/;
+/** A resource in the usual layout. It repeats the first line of each of its messages. */
+const STEP = /^ [-+~<>= ]{2} [\w-]+:\S+ /;
+const STACK_STEP = /^.{4}\S*pulumi:pulumi:Stack(\S+| \S+) \w*$/;
+/** A deletion there: a type and a name, or with `--urns` a URN. */
+const DELETION = /^ - +(?:(urn:.+?)|(\S+) (.+?)) delete(\[retain\])?(?: |$)/;
+const OWN_TYPE = /(?:^|[ $:])(?:portcullis:|pulumi-nodejs:dynamic\/?)\w*:(\w+)/;
 
-export type Outcome = "success" | "failure";
-
-/** Parses a preview's output. Unrecognised lines are returned in `rest`, and `problem` says if they may matter. */
-export function parsePreviewOutput(output: string, outcome?: Outcome): PreviewOutput {
+export function parsePreviewOutput(output: string, outcome?: Outcome) {
     const { lines, hasStart, project, problem } = readLog(output);
-    const sections = splitSections(lines);
-    const { errors: diagnosticErrors, warnings, others } = parseDiagnostics(sections.Diagnostics);
-    const { tables: accessTables, others: otherDiagnostics } = extractAccessTables(others, INDENT);
-    const accessLines = [...new Set(accessTables.flatMap((table) => table.split("\n")))];
-    const allErrors = new Set([...diagnosticErrors, ...takeCommandError(sections.changes)]);
-    const errors = [...allErrors].filter((error) => error !== GENERIC_ERROR);
-    // The engine reports an exception from the program twice, once with a stack trace, so refusals are deduplicated.
-    const allRefusals = errors.flatMap((error) => parseRefusal(error) ?? []);
-    const refusals = [...new Map(allRefusals.map((refusal) => [JSON.stringify(refusal), refusal])).values()];
-    const violations = parseViolations(sections.Policies);
-    // The progress lines at the top repeat each message's first line. Drop these repeats from `rest`.
-    const firstLines = new Set([
-        ...[...errors, GENERIC_ERROR].map((error) => `error: ${error.split("\n", 1)[0] ?? ""}`),
-        ...warnings.map((warning) => `warning: ${warning.split("\n", 1)[0] ?? ""}`),
-    ]);
-    const isProgressOrRepeat = (line: string): boolean =>
-        // Pulumi's progress indicator is a line such as "@ previewing update....".
-        line.startsWith("@ ") ||
-        [...line.matchAll(/error: |warning: /g)].some(({ index }) => firstLines.has(line.slice(index))) ||
-        accessLines.some((accessLine) => line.endsWith(accessLine));
-    const outputs = sections.Outputs.join("\n").split(/^(?= {2}[-+~ ] [^\s\]}])/m);
-    const remainingLines = [
-        ...sections.changes.filter((line) => !isProgressOrRepeat(line)),
-        ...withHeading("Policies", violations.length > 0 ? [] : sections.Policies),
-        ...withHeading("Diagnostics", dropEmptyHeadings(otherDiagnostics)),
-        ...withHeading(
-            "Outputs",
-            outputs.filter((text) => !CHANGED_OUTPUT.test(text)),
-        ),
-    ];
+    const isDiff = lines.some((line) => /^.{2}\S*pulumi:pulumi:Stack\b/.test(line) && DIFF_STEP.test(line));
+    const all = splitBlocks(lines, isDiff);
+    const blocks = all.filter((block) => block.kind !== "warning" || !MACHINE_WARNING.test(toText(block)));
+    const list = (kind: Block["kind"]) => blocks.filter((block) => block.kind === kind);
+    const steps = list("steps").flatMap((block) => block.lines);
+    const progress = isDiff ? [] : steps.filter((line) => STEP.test(line));
+    const statuses = progress
+        .map(splitMark)
+        .filter(({ text, mark }) => STACK_STEP.test(text) && !mark?.lines);
+    const marks = [...blocks, ...statuses].flatMap(({ mark }) => mark ?? []);
+    const { refusals, errors } = sortErrors(list("error"));
+    const violations = list("violation").map(parseViolation);
     const isRefused = refusals.length > 0 || violations.some(({ level }) => level === "mandatory");
-    const deletions = listDeletions(sections.changes);
-    const summary = sections.Resources.map((line) => line.trim());
-    // A preview that says why it failed may lack its start or its end.
+    const deletions = listDeletions(steps);
+    const summary = list("summary")
+        .map(toText)
+        .map((line) => line.trim());
+    const hasMessages = all.some(({ kind }) => kind === "error" || kind === "warning") || marks.length > 0;
     const isWhole = hasStart && summary.length > 0 && summary.every((line) => SUMMARY_LINE.test(line));
     const problems = {
+        // A preview that says why it failed may lack its start or its end.
         "lacks the start, the summary or the error of a preview":
-            !isRefused && errors.length === 0 && (!isWhole || allErrors.size > 0),
-        "has a table or a warning in an unknown form": hasUnreadMessage(
-            lines,
-            sections,
-            accessTables,
-            otherDiagnostics,
-        ),
+            !isRefused && errors.length === 0 && (!isWhole || list("error").length > 0),
+        "has a table or a warning that is cut, or in an unknown form":
+            list("table").some(isCut) ||
+            lacksMessage(
+                progress,
+                all.filter(({ kind }) => kind !== "steps"),
+            ) ||
+            (steps.some(changesGate) && [...list("notes"), ...list("warning")].some(hasStrayRow)),
         "does not list everything that it deletes":
             deletions.length < Number(/(\d+) to delete/.exec(summary.join())?.[1] ?? 0),
         // Without them, a failed preview or a gain of access looks like a harmless change.
         "has none of the messages that `--diff` writes to standard error":
-            isDiff(lines) &&
-            !lines.some((line) => /^(error: |warning: |Who gets in at )/.test(line)) &&
-            (outcome !== "success" || lines.some(changesGate)),
+            isDiff && !hasMessages && (outcome !== "success" || steps.some(changesGate)),
     };
+    const isChange = (block: Block): boolean => block.kind === "output" && /^ {2}[-+~]/.test(toText(block));
+    const isSilent = list("notes").length + list("warning").length === 0;
     return {
         project,
+        /** Why the other fields may be incomplete. Completes "The text". */
         problem: problem ?? Object.entries(problems).find(([, isFound]) => isFound)?.[0],
+        /** Whether this version of the package has printed its results, or the text leaves no room for any. */
+        hasResults:
+            marks.some(({ running }) => running) ||
+            (!isDiff && isSilent && !steps.some((line) => OWN_TYPE.test(line))),
+        /** Pulumi shows no change of a secret output, and none at all with `--suppress-outputs`. */
+        hasSameOutputs: marks.some(({ sameOutputs }) => sameOutputs),
+        marks,
         isRefused,
         refusals,
         violations,
-        errors: errors.filter((error) => parseRefusal(error) === undefined),
-        warnings: [...new Set(warnings)],
-        accessTables,
-        removals: findRemovals(deletions),
-        outputs: outputs
-            .filter((text) => CHANGED_OUTPUT.test(text))
-            .join("")
-            .trimEnd(),
+        /** The errors that are not refusals. */
+        errors,
+        warnings: [...new Map(list("warning").map((block) => [toText(block), block.mark]))],
+        tables: list("table").map(toText),
+        /** The gates that the program no longer declares. No code of theirs runs, so they print nothing themselves. */
+        removedGates: findRemovedGates(deletions),
+        outputs: blocks.filter(isChange).map(toText).join("\n"),
         summary,
-        rest: remainingLines
-            .join("\n")
-            .replace(/\n{3,}/g, "\n\n")
-            .trim(),
+        /** What no other field has, in its original order. */
+        rest: formatRest(
+            blocks.filter((block) => /^(steps|notes|output)$/.test(block.kind) && !isChange(block)),
+        ),
     };
 }
 
-const CHANGED_OUTPUT = /^ {2}[-+~] /;
-const SUMMARY_LINE =
-    /^([-+~<>= ]*\d+ to [a-z-]+|(\d+ changes?(\. |$))?(\d+ unchanged)?|\d+ (errored|awaiting))$/;
+function toText({ lines }: Block): string {
+    return lines.join("\n").trimEnd();
+}
 
-/** Compares what was extracted with the traces that each table and warning leaves in the whole text. */
-function hasUnreadMessage(
-    lines: readonly string[],
-    { changes, Diagnostics: diagnostics }: Sections,
-    tables: readonly string[],
-    others: readonly string[],
-): boolean {
-    const listMatches = (texts: readonly string[], pattern: RegExp): readonly string[] =>
-        texts.flatMap((text) => pattern.exec(text)?.[0] ?? []);
-    const isMissing = (pattern: RegExp, traces: readonly string[], found: readonly string[]): boolean => {
-        const known = new Set(listMatches(found, pattern));
-        return listMatches(traces, pattern).some((match) => !known.has(match));
-    };
-    const lacksRows = (table: string): boolean =>
-        table.split("\n", 2).some((line) => (parseHeading(line)?.gains ?? 0) > 0 && !table.includes("\n+ "));
-    // In the usual form, a resource's row repeats the first line of each of its messages.
-    const rows = isDiff(lines) ? [] : changes.filter((line) => /^ [-+~<>= ]{2} [\w-]+:\S+ /.test(line));
+/** A table that has lost a line has taken in one from below it. */
+function isCut({ lines, mark }: Block): boolean {
+    const isForeign = (line: string): boolean =>
+        line === "" || /^(error|warning): /.test(line) || DIFF_STEP.test(line) || !!splitMark(line).mark;
     return (
-        isMissing(/Who gets in at .*/, lines, tables) ||
-        isMissing(/\bwarning: .*/, rows, diagnostics) ||
-        tables.some(lacksRows) ||
-        (isDiff(lines) && tables.length > 0 && others.some((line) => line.startsWith(`${INDENT}+ `)))
+        lines.length !== mark?.lines ||
+        lines.filter(hasSign).length !== (mark.rows ?? 0) ||
+        lines.some(isForeign)
     );
+}
+
+/** Checks that each table and warning that the progress has announced is there. */
+function lacksMessage(progress: readonly string[], blocks: readonly Block[]): boolean {
+    const findWarning = (line = "") => /\bwarning: (.*)/.exec(line)?.[1];
+    const found = new Set(
+        blocks.flatMap(({ lines, mark }) => [lines[0], JSON.stringify(mark), ...lines.map(findWarning)]),
+    );
+    return progress.map(splitMark).some(({ text, mark }) => {
+        const warning = findWarning(text);
+        if (warning !== undefined && !found.has(warning)) return true;
+        return mark?.lines !== undefined && !found.has(JSON.stringify(mark));
+    });
+}
+
+/** `--diff` announces nothing, so there only its rows show a table that has lost its mark. */
+function hasStrayRow({ lines }: Block): boolean {
+    return lines.slice(1).some(hasSign);
 }
 
 /** Checks whether a line of `--diff` begins a change of a gate, or of a resource that stores who has access. */
@@ -170,17 +132,12 @@ function changesGate(line: string): boolean {
 /** Returns the last part of a type of this package, or of the type in a URN. Returns "" for other packages. */
 function parseOwnType(subject: string): string {
     const types = subject.startsWith("urn:") ? parseUrn(subject).types : subject;
-    return /(?:^|\$)(?:portcullis:|pulumi-nodejs:dynamic\/?)\w*:(\w+)$/.exec(types)?.[1] ?? "";
+    return OWN_TYPE.exec(types.replace(/.*\$/, ""))?.[1] ?? "";
 }
 
-/** A deletion in the list of resources: a type and a name, or with `--urns` a URN. */
-const DELETED_ROW = /^ - +(?:(urn:.+?)|(\S+) (.+?)) delete(\[retain\])?(?: |$)/;
-
-type Deletion = Omit<Removal, "effect"> & { readonly isRetained: boolean };
-
-function listDeletions(lines: readonly string[]): readonly Deletion[] {
+function listDeletions(lines: readonly string[]) {
     return lines.flatMap((line, index) => {
-        const [, rowUrn, rowType, rowName, isRowRetained] = DELETED_ROW.exec(line) ?? [];
+        const [, rowUrn, rowType, rowName, isRowRetained] = DELETION.exec(line) ?? [];
         const [, subject = rowUrn ?? rowType, operation = "delete", retained = isRowRetained] =
             DIFF_STEP.exec(line) ?? [];
         if (subject === undefined || operation !== "delete") return [];
@@ -191,101 +148,64 @@ function listDeletions(lines: readonly string[]): readonly Deletion[] {
     });
 }
 
-function findRemovals(deletions: readonly Deletion[]): readonly Removal[] {
-    const removals = deletions.flatMap(({ type, name, isRetained }) => {
+/** Each `effect` completes "Removing it". */
+function findRemovedGates(deletions: ReturnType<typeof listDeletions>) {
+    const gates = deletions.flatMap(({ type, name, isRetained }) => {
         const removal = GATE_TYPES.get(type)?.removal;
         const effect = isRetained ? "leaves access as it is, but previews no longer check it" : removal;
         return removal === undefined || effect === undefined ? [] : { type, name, effect };
     });
-    return [...new Map(removals.map((removal) => [`${removal.type} ${removal.name}`, removal])).values()];
+    return [...new Map(gates.map((gate) => [`${gate.type} ${gate.name}`, gate])).values()];
 }
 
-/**
- * The command's own error (no login, or `--expect-no-changes`) is outside any section. Removes that error from `lines`,
- * and returns it.
- */
-function takeCommandError(lines: string[]): readonly string[] {
-    const start = lines.findIndex((line) => line.startsWith("error: "));
-    const error = start === -1 ? "" : lines.splice(start).join("\n").slice("error: ".length).trim();
-    return error === "" ? [] : [error];
+/** The engine may report an exception twice, once with a stack trace. So each reason is only kept once. */
+function sortErrors(blocks: readonly Block[]) {
+    const found = blocks.flatMap((block) => parseRefusal(toText(block), block.mark) ?? []);
+    const squeeze = (text: string): string => text.replaceAll(/\s+/g, "");
+    const reasons = new Set(found.map(({ reason }) => squeeze(reason)));
+    const others = blocks
+        .filter((block) => parseRefusal(toText(block), block.mark) === undefined)
+        .map(toText);
+    return {
+        refusals: [
+            ...new Map(found.map((each) => [`${each.resource} ${squeeze(each.reason)}`, each])).values(),
+        ],
+        errors: [...new Set(others)].filter((text) => text !== GENERIC_ERROR && !reasons.has(squeeze(text))),
+    };
 }
 
-/**
- * Splits the diagnostics into errors, warnings and `others`, the remaining lines. A resource's heading is included in
- * `others` only if one of those remaining lines belongs to that resource.
- */
-function parseDiagnostics(lines: readonly string[]) {
-    const linesByLevel: Record<"error" | "warning", string[][]> = { error: [], warning: [] };
-    const others: string[] = [];
-    let pendingHeading: string | undefined;
-    let currentMessage: string[] | undefined;
-    for (const [index, line] of lines.entries()) {
-        // The engine gives a note no prefix, so a table would look like the rest of the warning above it.
-        if (startsAccessTable(line.slice(INDENT.length), lines[index + 1]?.slice(INDENT.length)))
-            currentMessage = undefined;
-        const [, level, text = ""] = /^ {4}(error|warning|info|debug): (.*)$/.exec(line) ?? [];
-        if (RESOURCE_HEADING.test(line)) {
-            pendingHeading = line;
-            currentMessage = undefined;
-        } else if (level === "error" || (level === "warning" && !MACHINE_WARNING.test(text))) {
-            currentMessage = [text];
-            linesByLevel[level].push(currentMessage);
-        } else if (level === undefined && currentMessage !== undefined) {
-            currentMessage.push(line.replace(/^ {4}/, ""));
-        } else {
-            currentMessage = undefined;
-            if (line === "") continue;
-            if (pendingHeading !== undefined) others.push(pendingHeading);
-            pendingHeading = undefined;
-            others.push(line);
-        }
-    }
-    const joinMessages = (messages: readonly string[][]): readonly string[] =>
-        messages.map((messageLines) => messageLines.join("\n").trim());
-    return { errors: joinMessages(linesByLevel.error), warnings: joinMessages(linesByLevel.warning), others };
-}
-
-/** The line that the engine prints above a resource's messages. */
-const RESOURCE_HEADING = /^ {2}\S.*:$/;
-
-/** Drops each resource heading that has no message left below it. */
-function dropEmptyHeadings(lines: readonly string[]): readonly string[] {
-    const isHeadingOrEnd = (line?: string): boolean => line === undefined || RESOURCE_HEADING.test(line);
-    return lines.filter((line, index) => !isHeadingOrEnd(line) || !isHeadingOrEnd(lines[index + 1]));
-}
-
-function parseRefusal(error: string): Refusal | undefined {
+function parseRefusal(error: string, mark?: Mark): { resource?: string; reason: string } | undefined {
     // A resource's name may contain quotes and line breaks.
-    const match =
-        /^\S+ resource '([^]+?)' has a problem:\s+([^]+)$/.exec(error) ?? COMPONENT_REFUSAL.exec(error);
-    if (match === null) return undefined;
-    const [, name = "", reason = ""] = match;
+    const [, type = "", name = "", reason] =
+        /^(\S+) resource '([^]+?)' has a problem:\s+([^]+)$/.exec(error) ?? [];
     // A component refuses through a child called `<component>-check`. Source: components/shared/guard.ts.
-    const isForComponent = /^\S+shared:Refusal /.test(error);
-    return { resource: isForComponent ? name.replace(/-check$/, "") : name, reason };
+    if (reason !== undefined)
+        return { resource: type.endsWith("shared:Refusal") ? name.replace(/-check$/, "") : name, reason };
+    // Node prints what a constructor throws after the error's class, and above its stack trace.
+    const thrown = /\bPortcullisError: (?:error serializing property "[^"]*": )*([^]+?)(?=\n +at |$)/.exec(
+        error,
+    )?.[1];
+    return thrown === undefined && !mark?.refused ? undefined : { reason: thrown ?? error };
 }
 
-/** Matches a component's refusal, without its stack trace. Source: provider/shared/invalid-args.ts. */
-const COMPONENT_REFUSAL =
-    /^(?:[^]*?PortcullisError: )?(?:error serializing property "[^"]*": )*(\w+ "[^]+?") is refused(?: for \d+ reasons)?:\n([^]+?)\n *Correct the program/;
-
-function parseViolations(lines: readonly string[]): readonly PolicyViolation[] {
-    const violations: (Omit<PolicyViolation, "message"> & { messageLines: string[] })[] = [];
-    for (const line of lines) {
-        // Matches "- [level] [severity: …] policy (type: resource)". If the resource's name contains a line break, this
-        // line lacks the closing parenthesis. A violation of the whole stack may name no resource.
-        const header =
-            /^ {1,9}- \[(mandatory|advisory)\](?: \[severity: \w+\])?\s+(\S+)(?:\s+\(\S*: (.*?)\)?)?$/.exec(
-                line,
-            );
-        const [, level = "", policy = "", subject = "the stack"] = header ?? [];
-        const resource = subject.startsWith("urn:") ? parseUrn(subject).name : subject;
-        if (header !== null) violations.push({ level, policy, resource, messageLines: [] });
-        else if (/^ {10}/.test(line)) violations.at(-1)?.messageLines.push(line.trim());
-    }
-    return violations.map(({ messageLines, ...fields }) => ({ ...fields, message: messageLines.join("\n") }));
+/** A `level` of "mandatory" fails the preview, and "advisory" does not. */
+function parseViolation({ lines: [first = "", ...others] }: Block) {
+    const [, level = "", policy = "", subject = "the stack", start = ""] = VIOLATION.exec(first) ?? [];
+    const resource = subject.startsWith("urn:") ? parseUrn(subject).name : subject;
+    return {
+        level,
+        policy,
+        resource,
+        message: [start, ...others]
+            .map((line) => line.trim())
+            .join("\n")
+            .trim(),
+    };
 }
 
-function withHeading(heading: keyof Sections, lines: readonly string[]): readonly string[] {
-    return lines.some((line) => line !== "") ? ["", `${heading}:`, ...lines] : [];
+/** Leaves out the progress that only repeats a table's mark, a warning or an error. */
+function formatRest(blocks: readonly Block[]): string {
+    const isRepeat = (line: string): boolean =>
+        STEP.test(line) && (/\b(error|warning): /.test(line) || splitMark(line).mark !== undefined);
+    return blocks.flatMap(({ lines }) => lines.filter((line) => line !== "" && !isRepeat(line))).join("\n");
 }

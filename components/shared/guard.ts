@@ -9,6 +9,8 @@ import { listResolvedSecrets } from "./arguments/secret-values";
 import { foreseenValues } from "./output-dependencies";
 import { resolveUrn } from "./state/read-state";
 import { logError } from "./warn";
+import { announce } from "../../provider/engine/classes/announce";
+import { isRefusal } from "../../provider/shared/errors";
 
 /** Runs work that other resources wait for, and fails the run if the work throws. */
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;
@@ -29,6 +31,7 @@ export function createGuard(name: string, parent: pulumi.Resource): Guard {
         } catch (error) {
             const masked = listResolvedSecrets(parent).then((secrets) => maskError(error, secrets));
             if (error instanceof Error && canRunProviders()) {
+                if (isRefusal(error)) announce({ refused: 1 });
                 // The Refusal is declared at once, so that the program cannot end while the message is being masked.
                 const message = masked.then(() => error.message);
                 if (!failureReports.has(parent)) failureReports.set(parent, failRun(name, parent, message));

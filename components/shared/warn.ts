@@ -1,9 +1,10 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run, without its secret arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders, isInlineProgram } from "../../provider/engine/classes/engine";
+import { canRunProviders, hasRealEngine, isInlineProgram } from "../../provider/engine/classes/engine";
 import { keepRunning } from "../../provider/engine/classes/internals";
-import { formatTable, type AccessResult } from "../../provider/shared/access/result";
+import type { AccessResult } from "../../provider/shared/access/result";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
+import { attachMark, toLogEntries, type LogEntry } from "../../provider/shared/text/marks";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { resolveUrn } from "./state/read-state";
@@ -19,45 +20,46 @@ export function setWarningFormatter(formatter: Formatter): void {
 
 /** Logs a warning. A failure to deliver it is ignored. */
 export function warn(message: string, component: pulumi.Resource): void {
-    log(message, component, (text) => pulumi.log.warn(text, component));
+    log({ severity: "warning", text: message }, component);
 }
 
 /** Logs a note, or progress that Pulumi's summary omits. A failure to deliver it is ignored. */
 export function inform(message: string, component: pulumi.Resource, { isProgress = false } = {}): void {
-    log(message, component, (text) => pulumi.log.info(text, component, undefined, isProgress));
+    log({ severity: isProgress ? "status" : "info", text: message }, component);
 }
 
 /** Logs a result's table and its warnings. */
 export function report(result: AccessResult, component: pulumi.Resource): void {
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
-    const table = canRunProviders() ? formatTable(result) : undefined;
-    if (table !== undefined)
-        log(table, component, (text) => pulumi.log.info(text, component, undefined, false), true);
-    for (const { text } of result.warnings ?? []) warn(text, component);
+    for (const entry of toLogEntries(result))
+        if (entry.severity === "warning" || canRunProviders()) log(entry, component);
 }
 
-/** Logs an error, which fails the run. */
+/** Logs a refusal, which fails the run. */
 export async function logError(message: string, component?: pulumi.Resource): Promise<void> {
     const secrets = component ? await listResolvedSecrets(component) : [];
-    await pulumi.log.error(escapeMultiline(maskArguments(message, secrets)), component);
+    await send({ severity: "error", text: maskArguments(message, secrets), mark: { refused: 1 } }, component);
 }
 
 /**
  * The SDK has one queue of messages for the whole process, in which each waits for its resource's URN. After a refusal
  * that URN may never come, and every later run of an inline program would hang. So those wait outside the queue.
  */
-function log(
-    message: string,
-    component: pulumi.Resource,
-    send: (text: string) => Promise<void>,
-    isTable = false,
-): void {
+function log(entry: LogEntry, component: pulumi.Resource): void {
     keepRunning(async () => {
-        const masked = maskArguments(message, await listResolvedSecrets(component));
-        const text = escapeMultiline(formatWarning(masked, isTable));
+        const masked = maskArguments(entry.text, await listResolvedSecrets(component));
+        const text = formatWarning(masked, entry.severity === "info" && entry.mark !== undefined);
+        const deliver = () => send({ ...entry, text }, component);
         const waitsOutside = isInlineProgram() && pulumi.runtime.getEngine() !== undefined;
-        await (waitsOutside ? resolveUrn(component.urn).then(() => send(text)) : send(text)).catch(
-            () => undefined,
-        );
+        await (waitsOutside ? resolveUrn(component.urn).then(deliver) : deliver()).catch(() => undefined);
     });
+}
+
+/** Under mocks nobody reads a mark, and users' tests compare the texts. */
+function send(entry: LogEntry, component?: pulumi.Resource): Promise<void> {
+    const escaped = escapeMultiline(entry.text);
+    const text = hasRealEngine() ? attachMark({ ...entry, text: escaped }) : escaped;
+    if (entry.severity === "error") return pulumi.log.error(text, component);
+    if (entry.severity === "warning") return pulumi.log.warn(text, component);
+    return pulumi.log.info(text, component, undefined, entry.severity === "status");
 }

@@ -20,6 +20,7 @@ import { getTraits } from "./operation/traits";
 import type { ApprovedRequest } from "./runner/checks";
 import { runApprovedOperation } from "./runner/run";
 import type { RunnerDeps } from "./runner/deps";
+import { toWarnings } from "../shared/access/result";
 
 export interface ApprovedOperationState extends ApprovedOperationInputs {
     /** The digest of the manifest, the file that describes the operation and that approvers sign. */
@@ -59,7 +60,7 @@ export const approvedOperation: ResourceType<ApprovedOperationInputs, ApprovedOp
         // An altered ledger stops a refresh and the next operation, but not the stack's other changes.
         await reconcileLedger(moved, context).catch((error: unknown) => {
             if (!(error instanceof PortcullisError)) throw error;
-            context.log?.(`warning: ${error.message}`);
+            context.log?.(toWarnings([error.message]));
         });
     },
 
@@ -115,7 +116,9 @@ async function reconcileLedger(state: ApprovedOperationState, context: Context<u
         ? "`pulumi up` adds the entry from the state: commit and merge that ledger."
         : "Merge the ledger that was written when it ran. Only if that ledger is lost for good, remove the finished operation from the program to stop this warning.";
     context.log?.(
-        `warning: The ledger ${path} lacks the operation of ${doneAt}, to ${getTraits(operation).description}. The operation does not run again. ${step}`,
+        toWarnings([
+            `The ledger ${path} lacks the operation of ${doneAt}, to ${getTraits(operation).description}. The operation does not run again. ${step}`,
+        ]),
     );
 }
 

@@ -2,9 +2,9 @@
 import type { z } from "zod";
 import { cancellableSleep } from "./cancellation";
 import { deletesFirstError, findAutonamingExemption } from "../shared/autonaming";
-import { formatMessages, toWarnings, type Message } from "../shared/access/result";
+import { toWarnings } from "../shared/access/result";
 import { canonicalJson } from "../shared/canonical-json";
-import { Declarations, explicitProviderName, type DeployedAccounts } from "./declarations";
+import { Declarations, type DeployedAccounts } from "./declarations";
 import {
     ACCOUNTS_INPUT,
     AUTONAMING_INPUT,
@@ -19,8 +19,9 @@ import {
     toEngineTypes,
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
-import { PortcullisError } from "../shared/errors";
+import { isRefusal, PortcullisError } from "../shared/errors";
 import { hasUnknown } from "./inputs";
+import { createLog, type WriteLog } from "./log";
 import {
     PartialFailure,
     type CheckResult,
@@ -91,14 +92,14 @@ type Props = Record<string, unknown>;
  * @param connect creates the API client. It is called on first use, so that a preview needs no credentials.
  * @param declared records the resources of all types in this Pulumi run
  * @param explain can rewrite an error for the user
- * @param write prints a message. The engine shows a dynamic provider's standard output in its diagnostics.
+ * @param write prints a message. Default: nothing is printed
  */
 export function createProvider<Inputs extends object, State extends Inputs, Client>(
     type: ResourceType<Inputs, State, Client>,
     connect: (config: ReadConfig) => Client,
     declared = new Declarations(),
     explain: ExplainError = (error) => error,
-    write: (text: string) => void = (text) => void process.stdout.write(`${text}\n`),
+    write: WriteLog = () => undefined,
     sleep = cancellableSleep,
     completeConfig?: CompleteConfig,
 ): ResourceProvider {
@@ -108,13 +109,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     const now = (): Date => new Date();
     // Only `check` is told a resource's naming. Other calls know it if all resources of this type agree.
     const namings = new Set<unknown>();
-    const log = (messages: Message | readonly Message[]): void => {
-        // Pulumi prints the message under the stack, so name the provider to show which account is meant.
-        const provider = explicitProviderName(declared.provider);
-        const start = provider === undefined ? "" : `With the provider "${provider}":\n`;
-        for (const text of formatMessages(messages))
-            write(escapeMultiline(start + maskArguments(text, declared.secrets)));
-    };
+    const { log, markRefusal, flush } = createLog(declared, write);
     const context = (): Context<Client> => ({
         get client() {
             return (client ??= connect(config));
@@ -140,11 +135,12 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             findNaming: (...args: Args) => unknown = () => (namings.size === 1 ? [...namings][0] : undefined),
         ) =>
         (...args: Args) =>
-            withNaming(parseNaming(findNaming(...args)), () => trackInFlight(handler(...args))).catch(
-                (error: unknown) => {
+            withNaming(parseNaming(findNaming(...args)), () => trackInFlight(handler(...args)))
+                .catch((error: unknown) => {
+                    if (isRefusal(error)) markRefusal();
                     throw maskError(withoutStackTrace(explain(error, config)), declared.secrets);
-                },
-            );
+                })
+                .finally(flush);
     // The engine passes back what `check` and the other handlers returned, so these casts are safe.
     const decodeInputs = (props: Props): Inputs => decode(props) as Inputs;
     const decodeState = (props: Props): State => decode(props) as State;
@@ -177,6 +173,8 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const inputs = failures.length > 0 ? result.inputs : stabilizeInputs(type.schema, result.inputs);
             if (!hasUnknown(declaredInputs))
                 declared.add(type.token, { inputs: declaredInputs, last: lastInputs });
+            // A component marks its own refusals: its Refusal resource also reports other errors.
+            if (failures.length > 0 && type.token !== "shared:Refusal") markRefusal();
             if (note !== undefined) log(note);
             if (warning !== undefined && !declared.warnings.has(canonicalJson(warning))) {
                 declared.warnings.add(canonicalJson(warning));

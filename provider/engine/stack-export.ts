@@ -21,6 +21,7 @@ import {
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
 import { LIMITS } from "../shared/input/limits";
+import { toWarnings } from "../shared/access/result";
 
 const EXEC_LIMITS = { timeout: 60_000, maxBuffer: LIMITS.state.bytes };
 const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
@@ -167,7 +168,7 @@ async function readExport<T>(
             problem: `${problem}\nThis change was not made.`,
             remedy: `Put \`pulumi\` on PATH, make sure that this command runs without a prompt, and try again. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
         });
-    log?.(`warning: ${problem} ${WITHOUT_STATE} is set, so the run continues.`);
+    log?.(toWarnings([`${problem} ${WITHOUT_STATE} is set, so the run continues.`]));
     return [];
 }
 

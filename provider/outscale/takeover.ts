@@ -1,5 +1,5 @@
 /** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081 and 0082). */
-import type { Message } from "../shared/access/result";
+import { toWarnings, type Message } from "../shared/access/result";
 import { OTHER_OUTSCALE_TYPES } from "../engine/engine-names";
 import { heldObjectError } from "../engine/held-objects";
 import { hasUnknown, isKnown } from "../engine/inputs";
@@ -72,7 +72,12 @@ function warnIfDenied(read: ReadAccount, { log }: Context<OutscaleApi>): ReadAcc
             work(api).catch((error: unknown) => {
                 if (!isPermissionDenied(error)) throw error;
                 log?.(
-                    `warning: The access key in use may not call ${error.call}, so this run cannot say what the update changes in the existing object. Preview with a key that may.`,
+                    toWarnings(
+                        [
+                            `The access key in use may not call ${error.call}, so this run cannot say what the update changes in the existing object. Preview with a key that may.`,
+                        ],
+                        "unknown",
+                    ),
                 );
                 return undefined;
             }),

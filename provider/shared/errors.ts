@@ -67,6 +67,11 @@ export class PortcullisError extends Error {
 
 const bareProblems = new WeakMap<PortcullisError, string>();
 
+/** Returns whether the error blocks an unsafe change, which no retry can get past. */
+export function isRefusal(error: unknown): boolean {
+    return error instanceof PortcullisError && (error.code === "Lockout" || error.code === "AmbiguousMatch");
+}
+
 /** Builds the error for an invalid input. Do not quote the value in `problem`: it may be a private key. */
 export function invalidInput(
     property: string | undefined,

@@ -3,7 +3,6 @@
  * elsewhere, or as JSON lines. In the events, `tried` is the attempt's number and "resting" means awaiting a retry.
  */
 import * as liveText from "../../provider/shared/text/live-text";
-import { splitAccountLine } from "../../provider/shared/access/account-line";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import type { AccountReport, FleetEvent, FleetReport } from "./drive";
 import type { FleetOperation } from "./engine";
@@ -190,8 +189,13 @@ export function formatFleetSummary({ operation, accounts, halt }: FleetReport): 
     ];
     const notes = [
         formatAccountLines(accounts, nameWidth),
-        formatMessages(accounts, ({ accessTables = [] }) =>
-            accessTables.map((text) => splitAccountLine(text).table),
+        formatMessages(accounts, ({ accessTables = [], accountLines = [] }) =>
+            accessTables.map((text) =>
+                text
+                    .split("\n")
+                    .filter((line) => !accountLines.includes(line))
+                    .join("\n"),
+            ),
         ),
         formatMessages(accounts, ({ warnings = [] }) => warnings.map((warning) => `warning: ${warning}`)),
     ];
@@ -200,10 +204,8 @@ export function formatFleetSummary({ operation, accounts, halt }: FleetReport): 
 
 /** Lists the accounts that the tables name. Inside the tables, they would keep equal ones apart. */
 function formatAccountLines(accounts: readonly AccountReport[], nameWidth: number): string {
-    const lines = accounts.flatMap(({ account: name, accessTables = [] }) =>
-        accessTables
-            .flatMap((text) => splitAccountLine(text).account ?? [])
-            .map((account) => `${name.padEnd(nameWidth)}  ${escapeMultiline(account)}\n`),
+    const lines = accounts.flatMap(({ account: name, accountLines = [] }) =>
+        [...new Set(accountLines)].map((line) => `${name.padEnd(nameWidth)}${escapeMultiline(line)}\n`),
     );
     return lines.length === 0 ? "" : `${lines.join("")}\n`;
 }

@@ -102,6 +102,7 @@ export async function driveFleet(
         changes: jobReport.result?.changes ?? {},
         reasons: jobReport.outcome === "failed" ? (jobReport.result?.reasons ?? []) : [],
         ...(jobReport.result?.accessTables && { accessTables: jobReport.result.accessTables }),
+        ...(jobReport.result?.accountLines && { accountLines: jobReport.result.accountLines }),
         ...(jobReport.result?.warnings && { warnings: jobReport.result.warnings }),
         milliseconds: Date.now() - (startTimes.get(jobReport.job.name) ?? Date.now()),
     });

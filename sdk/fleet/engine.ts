@@ -16,7 +16,7 @@ import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
-import { findAccessTables, findWarnings } from "./messages";
+import { isRefusalEvent, findAccessTables, findWarnings } from "./messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
 import { LIMITS } from "../../provider/shared/input/limits";
@@ -47,6 +47,8 @@ export interface AccountResult {
     readonly reasons: readonly string[];
     /** The tables of who gains and loses access, one for each gate that changes. Absent if there are none. */
     readonly accessTables?: readonly string[];
+    /** The lines of those tables that name the account. */
+    readonly accountLines?: readonly string[];
     /** The warnings of the program and its resources, also if the account failed. Absent if there are none. */
     readonly warnings?: readonly string[];
 }
@@ -81,6 +83,7 @@ export async function runAccount(
 ): Promise<AccountAttempt> {
     let changes: AccountResult["changes"] = {};
     let resourcesDone = 0;
+    const refusals: EngineEvent[] = [];
     const errors: string[] = [];
     const notes: DiagnosticEvent[] = [];
     const warn = (message: string): void => void notes.push({ severity: "warning", message, color: "never" });
@@ -132,6 +135,7 @@ export async function runAccount(
             if (event.policyEvent?.enforcementLevel === "mandatory")
                 errors.push(describeViolation(event.policyEvent));
             else if (event.policyEvent) warn(describeViolation(event.policyEvent));
+            if (isRefusalEvent(event)) refusals.push(event);
             options.onProgress?.(resourcesDone);
         };
         const { signal } = cancellation;
@@ -154,13 +158,17 @@ export async function runAccount(
         signal.throwIfAborted();
         if (operation === "destroy") await liftDefaultProtection(runPulumi);
         await stack[operation](runOptions);
-        const accessTables = findAccessTables(notes).map((table) => maskSecrets(table, account.secrets));
+        const tables = findAccessTables(notes);
+        const mask = (text: string): string => maskSecrets(text, account.secrets);
+        const accessTables = tables.map(({ table }) => mask(table));
+        const accountLines = tables.flatMap(({ accountLine }) => accountLine ?? []).map(mask);
         return {
             how: "succeeded",
             result: {
                 changes,
                 reasons: [],
                 ...(accessTables.length > 0 && { accessTables }),
+                ...(accountLines.length > 0 && { accountLines }),
                 ...collectWarnings(),
             },
         };
@@ -170,7 +178,11 @@ export async function runAccount(
             maskSecrets(reason, account.secrets),
         );
         const reasons = cancelReason === undefined ? messages : [cancelReason, ...messages];
-        const outcome = cancelReason === undefined && isTransient(reasons) ? "transient" : "refused";
+        // A refusal is never retried, even if it quotes a transient error.
+        const outcome =
+            cancelReason === undefined && refusals.length === 0 && isTransient(reasons)
+                ? "transient"
+                : "refused";
         return { how: outcome, result: { changes, reasons, ...collectWarnings() } };
     } finally {
         cancellation.clear();

@@ -2,14 +2,10 @@
 import type { PolicyEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/exported-state";
 import { redactSecrets } from "../../provider/shared/text/redaction";
+import { removeMark } from "../../provider/shared/text/marks";
 
 /** The generic message that the engine adds to every failure. */
 const GENERIC_FAILURE = /^(preview|update|refresh|destroy|resource operation) failed$/;
-
-/**
- * Errors with which Portcullis blocks an unsafe change. They are never retried, even if they quote a transient error.
- */
-const REFUSAL = /\b(would|might) lock out |Lock-out refused|Refused to |^The mandatory policy /;
 
 /** Failures that may go away without a change to the program, its inputs or its credentials. */
 const TRANSIENT: readonly RegExp[] = [
@@ -27,12 +23,9 @@ const TRANSIENT: readonly RegExp[] = [
     /Another update is currently in progress/,
 ];
 
-/** Returns whether a retry may help: every error must be transient, and none may be a refusal. */
+/** Returns whether a retry may help: every error must be transient. */
 export function isTransient(reasons: readonly string[]): boolean {
-    return (
-        reasons.length > 0 &&
-        reasons.every((reason) => !REFUSAL.test(reason) && TRANSIENT.some((pattern) => pattern.test(reason)))
-    );
+    return reasons.length > 0 && reasons.every((reason) => TRANSIENT.some((pattern) => pattern.test(reason)));
 }
 
 /** Returns the engine's distinct error messages or, if there are none, the error that the Pulumi CLI printed. */
@@ -65,7 +58,7 @@ export function removeColorCodes(message: string): string {
 
 /** Removes colour codes, and moves a resource's problem onto the message's first line. */
 function cleanMessage(message: string): string {
-    return removeColorCodes(message)
+    return removeMark(removeColorCodes(message))
         .replace(/ has a problem: *\n/, " has a problem: ")
         .trim();
 }

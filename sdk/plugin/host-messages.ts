@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { setWarningFormatter } from "../../components/shared/warn";
 import { loadProjectRecaser } from "./project-recaser";
+import { attachMark } from "../../provider/shared/text/marks";
 
 /** Error types that indicate a bug in this package. They keep their stack trace. */
 const BUG_ERROR_TYPES = [TypeError, RangeError, ReferenceError];
@@ -25,8 +26,10 @@ export async function installMessageRewriting(args: pulumi.Inputs): Promise<void
     setWarningFormatter((text, isTable) => (isTable ? recaser.recaseLogLine(text) : reword(text)));
     // Pulumi's listeners log `error.stack`. These listeners run first, and replace the stack with the message alone.
     const replaceStack = (error: unknown): void => {
-        if (error instanceof Error && !BUG_ERROR_TYPES.some((ErrorType) => error instanceof ErrorType))
-            error.stack = reword(error.message);
+        if (!(error instanceof Error) || BUG_ERROR_TYPES.some((ErrorType) => error instanceof ErrorType))
+            return;
+        const mark = error.name === "PortcullisError" ? { refused: 1 } : undefined;
+        error.stack = attachMark({ severity: "error", text: reword(error.message), mark });
     };
     process
         .prependListener("uncaughtException", replaceStack)

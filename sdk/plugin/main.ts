@@ -8,10 +8,10 @@ import { cancelWaits, exitWithEngine, provider } from "../serving";
 import { unaryHandler } from "./responses";
 import { createComponentHandlers } from "./components";
 import { createConfiguration } from "./configuration";
-import { createEngineLog } from "./engine-log";
+import { loadProjectRecaser } from "./project-recaser";
 import { Empty, grpc } from "./protocol";
 import { getTypeDeclaration, parseUrn, createResourceHandlers } from "./resources";
-import { setRootResource } from "../../provider/engine/classes/root-resource";
+import { sendLog, setRootResource } from "../../provider/engine/classes/root-resource";
 import { buildServedSchema, VERSION } from "./schema";
 
 /** The same message size limit as Pulumi's own. It is large because a resource's state may hold many certificates. */
@@ -20,35 +20,35 @@ const MAX_MESSAGE_BYTES = 400 * 1024 * 1024;
 const engineAddress = process.argv.slice(2).find((argument) => /^127\.0\.0\.1:\d{1,5}$/.test(argument));
 
 const configuration = createConfiguration();
-const log = createEngineLog(engineAddress);
 const providersByToken = new Map<string, Promise<ResourceProvider>>();
 
 /** Creates the provider for a type token. All resources of the type share it, and so share its in-memory data. */
 async function createConfiguredProvider(token: string): Promise<ResourceProvider> {
-    const typeProvider = provider(token, log.info);
+    // Spell argument names as the program's language does, such as `dns_names` in Python.
+    const typeProvider = provider(token, async (text) => (await loadProjectRecaser()).recaseLogLine(text));
     await typeProvider.configure({ config: configuration });
     return typeProvider;
 }
 
-let rootResourceSet: Promise<void> | undefined;
+let announced: Promise<unknown> | undefined;
 
 async function announceProgram(urn: string): Promise<void> {
-    if (engineAddress !== undefined) await (rootResourceSet ??= setRootResource(engineAddress, urn));
+    if (engineAddress === undefined) return;
+    await (announced ??= Promise.all([
+        setRootResource(engineAddress, urn),
+        sendLog(engineAddress, { severity: "status", text: "", mark: { running: 1 } }),
+    ]));
 }
 
 const handlers: UntypedServiceImplementation = {
     ...configuration.handlers,
-    ...createResourceHandlers(
-        log.flush,
-        async (urn) => {
-            const { token, label } = parseUrn(urn);
-            const declaration = getTypeDeclaration(token);
-            const typeProvider = providersByToken.get(token) ?? createConfiguredProvider(token);
-            providersByToken.set(token, typeProvider);
-            return { declaration, provider: await typeProvider, label };
-        },
-        announceProgram,
-    ),
+    ...createResourceHandlers(async (urn) => {
+        const { token, label } = parseUrn(urn);
+        const declaration = getTypeDeclaration(token);
+        const typeProvider = providersByToken.get(token) ?? createConfiguredProvider(token);
+        providersByToken.set(token, typeProvider);
+        return { declaration, provider: await typeProvider, label };
+    }, announceProgram),
     ...createComponentHandlers(engineAddress),
     handshake: unaryHandler(() =>
         new messages.ProviderHandshakeResponse()

@@ -26,17 +26,16 @@ export interface ResolvedResource {
 type ProtoStruct = { toJavaScript(): PropertyMap } | undefined;
 
 /**
- * Creates the gRPC handlers for resources. `flushLog` resolves when all logged messages have reached the engine.
+ * Creates the gRPC handlers for resources.
  * `onDeclared` is called for each resource that a program declares.
  */
 export function createResourceHandlers(
-    flushLog: () => Promise<void>,
     resolveResource: (urn: string) => Promise<ResolvedResource>,
     onDeclared?: (urn: string) => Promise<void>,
 ): Readonly<Record<string, UntypedHandleCall>> {
-    /** Awaits a create, update or delete within the resource's `customTimeouts`, then flushes the log. */
+    /** Awaits a create, update or delete within the resource's `customTimeouts`. */
     const awaitChange = <T>(request: { getTimeout(): number }, operation: Promise<T>): Promise<T> =>
-        withTimeout(request.getTimeout(), operation).finally(flushLog);
+        withTimeout(request.getTimeout(), operation);
     return {
         check: unaryHandler(async (request: messages.CheckRequest) => {
             const { declaration, provider, label } = await resolveResource(request.getUrn());
@@ -46,7 +45,6 @@ export function createResourceHandlers(
                 ...withDefaultLabel(declaration, newInputs.values, label),
                 [SECRET_INPUTS]: [...newInputs.secrets],
             });
-            await flushLog();
             const response = new messages.CheckResponse();
             response.setInputs(encode(inputs, declaration, newInputs.secrets));
             response.setFailuresList(
@@ -62,7 +60,6 @@ export function createResourceHandlers(
             const [state, inputs] = [decode(request.getOlds()).values, decode(request.getNews()).values];
             const diff = await provider.diff(request.getId(), { ...state }, { ...inputs });
             const { changed, replaces, deleteBeforeReplace } = diff;
-            await flushLog();
             const { DiffChanges } = messages.DiffResponse;
             const response = new messages.DiffResponse()
                 .setChanges(changed.length > 0 ? DiffChanges.DIFF_SOME : DiffChanges.DIFF_NONE)

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { warn } from "../../shared/warn";
+import { report } from "../../shared/warn";
 import { NO_SUBSTITUTION } from "../alerts";
 import type { BaseContext } from "./context";
 import { kubernetes } from "./kubernetes";
@@ -33,10 +33,8 @@ export async function renderChart(
     const knownValues = await valueIfKnown(values);
     const { chart, repo } = (await valueIfKnown(location)) ?? {};
     if (knownValues === undefined || chart === undefined) {
-        warn(
-            `certManager.${chart === undefined ? "repository" : "values"} is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.`,
-            parent,
-        );
+        const text = `certManager.${chart === undefined ? "repository" : "values"} is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.`;
+        report({ warnings: [{ text, kind: "unknown" }] }, parent);
         return [];
     }
     const jsonOpts = JSON.stringify({

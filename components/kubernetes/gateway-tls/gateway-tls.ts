@@ -7,7 +7,7 @@ import { isUpserting } from "../../shared/cluster/existing-objects";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { warn } from "../../shared/warn";
+import { report, warn } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
     checkReferencedNames,
@@ -120,7 +120,8 @@ function validateAndPlan(
         if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
         await refuse([...checkReferencedNames(args), ...checkRedirectChange(children, args)]);
         if (plan === undefined) {
-            if (children.length > 0) warn(UNKNOWN_WARNING, component);
+            if (children.length > 0)
+                report({ warnings: [{ text: UNKNOWN_WARNING, kind: "unknown" }] }, component);
             return undefined;
         }
         const isRendering = await isRenderingYaml(component);

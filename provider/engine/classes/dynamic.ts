@@ -14,6 +14,7 @@ import {
     STACK_INPUT,
     NAMING_INPUT,
 } from "../engine-names";
+import { announceRun } from "./announce";
 import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
@@ -90,6 +91,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);
         const mergedOptions = pulumi.mergeOptions(opts, { additionalSecretOutputs: [...secrets], aliases });
+        announceRun();
         const stackTraceLimit = Error.stackTraceLimit;
         // The SDK captures four stack traces per property to find leaked promises. With source maps, that is half the
         // run time of a large program. The SDK's source positions do not depend on this limit.

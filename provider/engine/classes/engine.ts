@@ -20,6 +20,10 @@ export function hasTestingMocks(): boolean {
     return typeof mocks === "object" && mocks !== null && TESTING_MOCKS in mocks;
 }
 
+export function hasRealEngine(): boolean {
+    return pulumi.runtime.getEngine() !== undefined && getMocks() === undefined;
+}
+
 /** Returns whether the program runs in its caller's process, and so without its providers' environment and folder. */
 export function isInlineProgram(): boolean {
     return pulumi.runtime.getStackResource() !== undefined && !isProgramProcess();

@@ -1,9 +1,10 @@
-/** Reads and sets the engine's root resource, which shows every provider process that a program runs (docs/adr/0053). */
+/** Calls the engine from a provider process: for its log, and for its root resource, which shows that a program runs (docs/adr/0053). */
 import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type * as Services from "@pulumi/pulumi/proto/engine_grpc_pb";
 import type * as Messages from "@pulumi/pulumi/proto/engine_pb";
 import { PortcullisError } from "../../shared/errors";
+import { attachMark, type LogEntry } from "../../shared/text/marks";
 import { mayGoWithoutState, WITHOUT_STATE } from "../engine-names";
 
 const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
@@ -14,7 +15,11 @@ const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
  */
 export async function readRunningStack(address: string | undefined): Promise<string | undefined> {
     const { EngineService, GetRootResourceRequest } = loadProtocol();
-    const response = await callEngine(address, EngineService.getRootResource, new GetRootResourceRequest());
+    const response = await callEngine(
+        address,
+        EngineService.getRootResource,
+        new GetRootResourceRequest(),
+    ).catch(explainFailure);
     return URN_START.exec(response?.getUrn() ?? "")?.[1];
 }
 
@@ -23,7 +28,22 @@ export async function setRootResource(address: string, resourceUrn: string): Pro
     const [start = "", stack = "", project = ""] = URN_START.exec(resourceUrn) ?? [];
     const { EngineService, SetRootResourceRequest } = loadProtocol();
     const request = new SetRootResourceRequest().setUrn(`${start}pulumi:pulumi:Stack::${project}-${stack}`);
-    await callEngine(address, EngineService.setRootResource, request);
+    await callEngine(address, EngineService.setRootResource, request).catch(explainFailure);
+}
+
+/**
+ * Logs a message in one piece. The engine hides a plugin's standard output, and mixes the lines of a dynamic provider's
+ * with other events.
+ */
+export async function sendLog(address: string | undefined, entry: LogEntry): Promise<void> {
+    const { EngineService, LogRequest, LogSeverity } = loadProtocol();
+    const request = new LogRequest()
+        .setSeverity(entry.severity === "warning" ? LogSeverity.WARNING : LogSeverity.INFO)
+        .setEphemeral(entry.severity === "status")
+        .setMessage(attachMark(entry));
+    await callEngine(address, EngineService.log, request).catch(() => {
+        process.stdout.write(`${entry.severity === "warning" ? "warning: " : ""}${request.getMessage()}\n`);
+    });
 }
 
 async function callEngine<Request, Response>(
@@ -32,31 +52,25 @@ async function callEngine<Request, Response>(
     request: Request,
 ): Promise<Response | undefined> {
     const { Client, credentials } = loadProtocol();
-    try {
-        if (address === undefined) throw new Error("Its address is unknown.");
-        // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
-        const engine = new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
-        return await new Promise((resolve, reject) => {
-            engine.makeUnaryRequest(
-                path,
-                requestSerialize,
-                responseDeserialize,
-                request,
-                (error, response) => {
-                    engine.close();
-                    if (error) reject(error);
-                    else resolve(response);
-                },
-            );
+    if (address === undefined) throw new Error("Its address is unknown.");
+    // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
+    const engine = new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+    return new Promise((resolve, reject) => {
+        engine.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, (error, response) => {
+            engine.close();
+            if (error) reject(error);
+            else resolve(response);
         });
-    } catch (error) {
-        if (mayGoWithoutState()) return undefined;
-        throw new PortcullisError({
-            code: "InvalidConfiguration",
-            problem: `Deletions cannot be checked, because Pulumi's engine cannot tell an update from a destroy. ${String(error)}`,
-            remedy: `Try again, or upgrade pulumi-portcullis. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
-        });
-    }
+    });
+}
+
+function explainFailure(error: unknown): undefined {
+    if (mayGoWithoutState()) return undefined;
+    throw new PortcullisError({
+        code: "InvalidConfiguration",
+        problem: `Deletions cannot be checked, because Pulumi's engine cannot tell an update from a destroy. ${String(error)}`,
+        remedy: `Try again, or upgrade pulumi-portcullis. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
+    });
 }
 
 /** Loads the SDK's modules by hand, so that the build leaves them out of the provider's bundle. */

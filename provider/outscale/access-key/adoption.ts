@@ -19,6 +19,7 @@ import {
 } from "./account-keys";
 import type { AccessKeyInputs } from "./inputs";
 import { computeExpirationDate } from "./timing";
+import { toWarnings, type Message } from "../../shared/access/result";
 
 /** The setting that revives a key: a later expiration date (or none), or a switch to ACTIVE. */
 export type Revival = "expirationDate" | "state";
@@ -111,10 +112,12 @@ export function warnOfRevival(
     before: KeySettings,
     after: KeySettings,
     now: Date,
-): string | undefined {
+): Message | undefined {
     const works = (key: KeySettings): boolean => key.state === "ACTIVE" && getExpiryMs(key) > now.getTime();
     if (works(before) || !works(after)) return undefined;
-    return `warning: This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`.`;
+    return toWarnings([
+        `This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`.`,
+    ]);
 }
 
 export const HOW_TO_CHANGE_DATE =
@@ -129,7 +132,7 @@ export async function releaseKey(
     live: OwnedKey,
     original: KeySettings,
     now: Date,
-): Promise<string> {
+): Promise<Message> {
     const { maxAccessKeyExpirationSeconds: maxSeconds } = await readPolicy(api);
     const keepsDate =
         findRevivals(live, original).includes("expirationDate") ||
@@ -145,7 +148,7 @@ export async function releaseKey(
     if (!hasKeyExpired(live, now)) await updateKey(api, live, restored, now);
     const outcome = describeLeftKey(api, restored, now);
     return isOwn
-        ? `warning: ${outcome} ${HOW_TO_CHANGE_DATE}`
+        ? toWarnings([`${outcome} ${HOW_TO_CHANGE_DATE}`])
         : `${outcome} It is adopted, so it is not deleted.`;
 }
 

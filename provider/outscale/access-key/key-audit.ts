@@ -36,6 +36,7 @@ import {
     type BlockingKey,
     type Policy,
 } from "../policy/trusted-session";
+import { toWarnings } from "../../shared/access/result";
 
 export interface KeyAuditState extends KeyAuditInputs {
     /** The account's keys (without secrets) and policy, as they were before this resource changed anything. */
@@ -135,7 +136,9 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
             .map((key) => describeLeftKey(api, key, now));
         if (left.length > 0)
             context.log?.(
-                `warning: The keys in \`expire\` are no longer extended, and their dates are not lifted. ${left.join(" ")} ${HOW_TO_CHANGE_DATE}`,
+                toWarnings([
+                    `The keys in \`expire\` are no longer extended, and their dates are not lifted. ${left.join(" ")} ${HOW_TO_CHANGE_DATE}`,
+                ]),
             );
     },
 };

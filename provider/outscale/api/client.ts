@@ -3,7 +3,6 @@
  * "identity" is the client certificate that a call presents, or the absence of one.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AccountOrigin } from "../../shared/access/account-line";
 import { describeKeySource } from "../settings/key-source";
 import type { OutscaleSettings } from "../settings/settings";
 import { AccountSession, getSharedSession } from "./account-session";
@@ -27,6 +26,12 @@ export type { Transport, TransportResponse, TransportRequest, TransportTls } fro
 export interface CallOptions {
     /** Maximum age of a cached response. Default: 0, which only joins identical reads that are in flight. */
     readonly maxAgeMs?: number;
+}
+
+interface AccountOrigin {
+    readonly region: string;
+    /** Completes "key from …", such as `OSC_ACCESS_KEY`. */
+    readonly keySource?: string | undefined;
 }
 
 export interface OutscaleApi {

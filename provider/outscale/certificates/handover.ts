@@ -16,7 +16,6 @@ import {
     formatField,
     formatParagraph,
     formatSection,
-    HANDOVER_HEADING,
     LINE_WIDTH,
     MAX_NAMES,
 } from "../../shared/access/table";
@@ -28,6 +27,7 @@ import { asArray } from "../plan/api-access-plan";
 import { admitsFrom, type CertificateRule } from "./admission";
 import type { UpdatedList } from "./update-list";
 
+const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
 const ALL_SERIALS = "`portcullis status --details` lists them all.";
 
 /** Returns undefined if the update issues nothing. */

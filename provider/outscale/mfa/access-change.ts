@@ -72,10 +72,16 @@ export function describeAccessChange(
 ): AccessResult | undefined {
     const table = compareAccess(buildComparison(snapshot, managedIds));
     if (table === undefined) return undefined;
-    const { account, footnote } = snapshot;
+    const { account, footnote, live } = snapshot;
+    // Other people's rules can only alter what a change does. A pull request's preview usually has no key to read them.
+    const isUnsure = live === undefined && (table.rows ?? []).length > 0;
     return {
         ...table,
         account,
+        unknown: [
+            ...(isUnsure ? ["the account's live rules, which could not be read"] : []),
+            ...(table.unknown ?? []),
+        ],
         notes: [...(table.notes ?? []), ...(footnote === undefined ? [] : [footnote])],
     };
 }
@@ -129,11 +135,7 @@ function buildComparison(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>
             ...describeAuthorities(pems),
         ]),
         kind: hints.isMade ? "made" : "given",
-        unknown: [
-            ...(live ? [] : ["the account's live rules, which could not be read"]),
-            ...(hasUnknownDefault ? ["`defaultRule`"] : []),
-            ...listUnknownHolders(inputs.holders),
-        ],
+        unknown: [...(hasUnknownDefault ? ["`defaultRule`"] : []), ...listUnknownHolders(inputs.holders)],
         unconfirmed: unconfirmed.map(({ holder }) => holder),
         now,
     };

@@ -20,6 +20,7 @@ import { listRunCertificates } from "../run-state";
 import { getComponentRun, initComponentRun } from "./component-run";
 import { readHints } from "./hints";
 import { findGenerationPem } from "./saved-outputs";
+import { toWarnings, type Message } from "../../shared/access/result";
 
 interface Recovery {
     /** The certificate of a previous generation whose resource was lost. It stays accepted, but has no private key. */
@@ -93,11 +94,13 @@ async function isOnAccount(pem: string, context: Context<OutscaleApi>): Promise<
 }
 
 /** A key file outlives its generation, and is used again if that generation returns. */
-function formatReturnWarning(generation: string, hasKeyFile: boolean): string {
+function formatReturnWarning(generation: string, hasKeyFile: boolean): Message {
     const effect = hasKeyFile
         ? "If its key file still exists, that key and its certificates work again, even if they have leaked."
         : "That generation gets a new key, so its earlier certificates stay refused.";
-    return `warning: This change brings back generation ${generation} of the CA. ${effect} To prevent this, set \`authority.keepPrevious: false\` until you raise \`generation\`.`;
+    return toWarnings([
+        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set \`authority.keepPrevious: false\` until you raise \`generation\`.`,
+    ]);
 }
 
 function lostKeyFailure(generationNumber: number): CheckFailure {

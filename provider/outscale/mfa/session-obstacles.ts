@@ -12,6 +12,7 @@ import { describeObstacles } from "../policy/trusted-session";
 import { recordedRuleSchema, toApiRule, toRecordedRule } from "../rule/recorded-rule";
 import { findRetirements } from "../rule/retired-api-access-rule";
 import { plannedKeySchema, type SessionHints } from "./hints";
+import { toWarnings } from "../../shared/access/result";
 
 const REMEDIES = {
     keys: "Set an expiration date below the maximum, or remove the key: put its id in `expire` or `remove` of `trustedSession`. For a key that the program declares, first try a shorter `lifetime` or `expirationDate`. A key that you take out of the program needs `remove` too.",
@@ -30,7 +31,9 @@ export async function findSessionObstacles(
         // Previews often run with a key that has fewer rights.
         if (context.declared.isDeployment || !(error instanceof PortcullisError)) throw error;
         context.log?.(
-            `warning: The access keys were not checked for the trusted session. \`pulumi up\` does that first, and needs a key of the root user. ${error.problem}`,
+            toWarnings([
+                `The access keys were not checked for the trusted session. \`pulumi up\` does that first, and needs a key of the root user. ${error.problem}`,
+            ]),
         );
     });
     const keys = live ? predictKeys(live, session, context) : [];

@@ -27,6 +27,7 @@ import {
 import { sdkProfileSchema } from "./inputs";
 import { EMPTY_PROFILE_FILE, locateProfile, getExistingProfile } from "./json-editing";
 import { readStackSettings, loadAccountLocation } from "../settings";
+import { toWarnings } from "../../shared/access/result";
 
 export interface SdkProfileInputs extends ProfileContent {
     readonly profile: string;
@@ -154,7 +155,9 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
         const remainder = await readProfile(state);
         if (remainder.default !== true || "access_key" in remainder) return;
         context.log?.(
-            `warning: The profile ${JSON.stringify(state.profile)} in ${state.path} has no access key now, and is still octl's default. Choose another with \`octl profile use <name>\`.`,
+            toWarnings([
+                `The profile ${JSON.stringify(state.profile)} in ${state.path} has no access key now, and is still octl's default. Choose another with \`octl profile use <name>\`.`,
+            ]),
         );
     },
 };
@@ -170,7 +173,9 @@ async function warnAboutMixedFormats(inputs: SdkProfileInputs, { log }: Context<
     const keys = findOscCliKeys(await readProfile(inputs));
     if (keys.length === 0) return;
     log?.(
-        `warning: The profile ${JSON.stringify(inputs.profile)} in ${inputs.path} also has ${joinNames(keys.map((key) => `"${key}"`))}, on which osc-sdk-python fails. If you use osc-sdk-python, remove that from the file.`,
+        toWarnings([
+            `The profile ${JSON.stringify(inputs.profile)} in ${inputs.path} also has ${joinNames(keys.map((key) => `"${key}"`))}, on which osc-sdk-python fails. If you use osc-sdk-python, remove that from the file.`,
+        ]),
     );
 }
 

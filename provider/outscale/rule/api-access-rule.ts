@@ -40,6 +40,7 @@ import {
 import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
 import { assertNotWidened, assertNoUnseenWidening, reviewAdoption } from "./adopted-rule-widening";
+import { toWarnings } from "../../shared/access/result";
 
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
@@ -193,7 +194,9 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
                 ? `has its original criteria again${widens ? ", which admit more callers" : ""}`
                 : "keeps its present criteria, because the original ones would admit more callers";
             return context.log?.(
-                `warning: The adopted access rule ${id} is not deleted, and ${outcome}. Change or delete it in OUTSCALE.`,
+                toWarnings([
+                    `The adopted access rule ${id} is not deleted, and ${outcome}. Change or delete it in OUTSCALE.`,
+                ]),
             );
         }
         await deleteRuleSafely(id, { current: protectedCallers }, apiContext);

@@ -87,15 +87,6 @@ export function formatDiff(rows: readonly Record<"sign" | "who" | "how", string>
     });
 }
 
-export function toWarnings(texts: readonly string[]): AccessResult {
-    return { warnings: texts.map((text) => ({ text })) };
-}
-
-/** Formats a provider's messages, which are plain lines. */
-export function formatMessages(messages: Message | readonly Message[] = []): readonly string[] {
-    return [messages].flat().flatMap((message) => {
-        if (typeof message === "string") return message;
-        const warnings = (message.warnings ?? []).map(({ text }) => `warning: ${text}`);
-        return [formatTable(message) ?? [], warnings].flat();
-    });
+export function toWarnings(texts: readonly string[], kind?: Warning["kind"]): AccessResult {
+    return { warnings: texts.map((text) => ({ text, ...(kind && { kind }) })) };
 }

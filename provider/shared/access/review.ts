@@ -96,9 +96,8 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
     const tables = changes.map((gateChange) => {
         const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
         const result = describeGateChange(gateChange, listValidEntries(uncertain, now));
-        // `protect` only matters where something changes.
-        if (change.hasUnknownItem !== true || result.unknown === undefined) return result;
-        return { ...result, unknown: [...result.unknown, `an item of ${nameArgument("protect")}`] };
+        if (change.hasUnknownItem !== true) return result;
+        return { ...result, unknown: [...(result.unknown ?? []), `an item of ${nameArgument("protect")}`] };
     });
     const warnings = [
         ...decisions.flatMap((decision) => decision.warnings),

@@ -57,7 +57,7 @@ export function formatManualLine(): string {
     return `  Manual: ${locatePage("docs/concepts/lockouts.md")}`;
 }
 
-/** Begins the warning about a confirmed lock-out, by which `portcullis comment` recognises one. */
+/** Begins the warning about a confirmed lock-out. The heading of a comment repeats it. */
 export const CONFIRMED_LOCKOUT = "A lock-out is confirmed";
 
 /** The same for what an adoption removes. */
@@ -65,9 +65,6 @@ export const CONFIRMED_REMOVAL = "A removal is confirmed";
 
 /** The same for a rule that admits people outside the organisation. */
 export const OPEN_TO_STRANGERS = "Strangers can get in";
-
-/** Heads the rows of who must get a new certificate, which a fleet's report and `portcullis comment` repeat. */
-export const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
 
 /** How many callers lose and gain something. One whose way in is replaced counts as both. */
 export interface Counts {
@@ -84,21 +81,4 @@ export function formatCounts({ losses, gains, unchanged = 0 }: Counts): string {
             : [`${gains} ${gains === 1 ? "gains" : "gain"}${losses === 0 ? " access" : ""}`]),
         ...(unchanged === 0 ? [] : [`${unchanged} unchanged`]),
     ].join(", ");
-}
-
-export function formatHeading(title: string, counts: Counts): string {
-    return `Who gets in at ${toShortLine(title)}: ${formatCounts(counts) || "not known yet"}`;
-}
-
-/** Returns the counts in a table's first line, or undefined for any other line. */
-export function parseHeading(line: string): Counts | undefined {
-    const [, counts] = /^Who gets in at .+: (\d[\w ,]+|not known yet)$/.exec(line) ?? [];
-    if (counts === undefined) return undefined;
-    const read = (pattern: RegExp): number => Number(pattern.exec(counts)?.[1] ?? 0);
-    return { losses: read(/(\d+) lose/), gains: read(/(\d+) gain/) };
-}
-
-/** Formats rows as those of a diff. Every line has the sign, so that GitHub colours all of a wrapped row. */
-export function formatSignedRows(sign: "-" | "+", entries: readonly AccessEntry[]): readonly string[] {
-    return formatRows(entries).map((line) => sign + line.slice(1));
 }

@@ -59,8 +59,3 @@ export function formatUnprotectedWarning(items: readonly string[], title: string
         `This change takes ${formatItems(items)} out of ${nameArgument("protect")}, and also removes or reduces their access to ${title}. Check that you mean both.`,
     ];
 }
-
-/** A provider prints only plain lines. `portcullis comment` recognises warnings by this prefix. */
-export function markWarnings(warnings: readonly string[]): readonly string[] {
-    return warnings.map((text) => `warning: ${text}`);
-}

@@ -15,6 +15,7 @@ import type { Registration, StackState, StoredResource } from "../state";
 import { findProtectionFailure, listForcedReplaces } from "../steps";
 import { markSecrets, revealSecrets, type Properties } from "../values";
 import type { ProviderResult } from "./contract";
+import type { LogEntry } from "../../../provider/shared/text/marks";
 
 /** What one provider process would hold: each `Provider` of the program has its own account. */
 interface ProviderProcess {
@@ -131,9 +132,7 @@ export class PackageProviders {
     }
 }
 
-/** A provider can only print plain lines, so it marks its warnings. */
-function print(text: string): void {
-    const [note = "", ...warnings] = text.split(/(?:^|\n)warning: /);
-    if (note !== "") void pulumi.log.info(note);
-    for (const warning of warnings) void pulumi.log.warn(warning);
+function print({ severity, text }: LogEntry): void {
+    if (severity === "status") return;
+    void (severity === "warning" ? pulumi.log.warn(text) : pulumi.log.info(text));
 }

@@ -113,9 +113,10 @@ describe("QuorumPolicy on the real engine", function () {
         change = { without: "bob", allowLockout: "from-00000000" };
         const { stdout, diagnostics } = await deployed.preview();
         assert.match(stdout, /- bob: as approvers/);
-        // To the engine, a provider's warning is a plain line. A fleet's report finds it by its start.
-        const lines = diagnostics.filter(({ severity }) => severity === "info").map(({ message }) => message);
-        assert.match(lines.join("\n"), /^(<{%\w+%}>)?warning: `allowLockout` is set, but confirms no/m);
+        const warnings = diagnostics
+            .filter(({ severity }) => severity === "warning")
+            .map(({ message }) => message);
+        assert.match(warnings.join("\n"), /^`allowLockout` is set, but confirms no/m);
         change = { without: "bob", protect: ["bob"] };
         assert.match((await failureOf(deployed.preview())).message, /would lock out bob/);
     });

@@ -1,6 +1,7 @@
 /** Turns results and messages into the texts that a user reads. */
-import { formatMessages, formatTable, type Message } from "../../../provider/shared/access/result";
+import { formatTable, type Message } from "../../../provider/shared/access/result";
 import { reviewAccess, type ReviewRequest } from "../../../provider/shared/access/review";
+import { toLogEntries, type LogEntry } from "../../../provider/shared/text/marks";
 
 export function printReview(request: ReviewRequest) {
     const { results, ...review } = reviewAccess(request);
@@ -11,11 +12,17 @@ export function printReview(request: ReviewRequest) {
     };
 }
 
+export function formatEntry({ severity, text }: LogEntry): string {
+    return severity === "warning" ? `warning: ${text}` : text;
+}
+
 export function toText(messages: Message | readonly Message[] | undefined): string {
-    return formatMessages(messages).join("\n");
+    return toLogEntries(messages ?? [])
+        .map(formatEntry)
+        .join("\n");
 }
 
 /** Returns a provider's `log`, which collects what it would print. */
 export function logTo(printed: string[]): (message: Message) => void {
-    return (message) => void printed.push(...formatMessages(message));
+    return (message) => void printed.push(...toLogEntries(message).map(formatEntry));
 }

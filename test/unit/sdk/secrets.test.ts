@@ -72,10 +72,7 @@ function callPlugin(
         provider: provider as ResourceProvider,
         label: "main",
     };
-    const handlers = createResourceHandlers(
-        () => Promise.resolve(),
-        () => Promise.resolve(resource),
-    );
+    const handlers = createResourceHandlers(() => Promise.resolve(resource));
     const getStruct = () => ({ toJavaScript: () => properties });
     const request = {
         ...Object.fromEntries(

@@ -85,7 +85,7 @@ jobs:
           export MARKER="$(head -n 1 "$comment")"
           last="$(gh api --paginate "repos/$GITHUB_REPOSITORY/issues/$PULL_REQUEST/comments" \
             --jq '.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARKER))) | .id' | tail -n 1)"
-          if [ -z "$last" ] && grep -qx "Nothing would change." "$comment"; then
+          if [ -z "$last" ] && grep -qxF -e "Nothing would change." -e "No resource would change. Pulumi does not show every change of an output." "$comment"; then
             exit 0
           fi
           if [ -n "$last" ]; then

@@ -105,6 +105,6 @@ describe("large input", function () {
         const piped = SAVED_FORMS["UTF-16 with a mark and CRLF"](
             "Previewing update (prod):\nResources:\n    3 unchanged\n",
         );
-        assert.match((await run(COMMENT, piped)).out, /passed\n\nNothing would change\./);
+        assert.match((await run(COMMENT, piped)).out, /passed\n\nNo resource would change\./);
     });
 });

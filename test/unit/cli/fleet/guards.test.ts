@@ -160,7 +160,10 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
     duringOperation = ({ onEvent }) => {
         const notes = [
             ["warning", `Check ${SECRET}.`],
-            ["info", `Who gets in at the account: 1 unchanged\n  ${SECRET}  from anywhere`],
+            [
+                "info",
+                `[portcullis lines=2]\nWho gets in at the account: 1 unchanged\n  ${SECRET}  from anywhere`,
+            ],
         ] as const;
         for (const [severity, message] of notes)
             onEvent?.({ sequence: 0, timestamp: 0, diagnosticEvent: { severity, message, color: "never" } });
@@ -173,6 +176,20 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
     expect(printed).toContain("Check [secret].");
     expect(printed).toContain("[secret]  from anywhere");
     expect([printed, ...commands.map(({ line }) => line)].join()).not.toContain(SECRET);
+});
+
+test.each([
+    [{}, "transient"],
+    [{ diagnosticEvent: { severity: "info", message: "[portcullis refused]" } }, "refused"],
+    [{ policyEvent: { enforcementLevel: "mandatory", message: "HTTP 503" } }, "refused"],
+])("an error that quotes HTTP 503, after %j, is %s", async (event, outcome) => {
+    duringOperation = ({ onEvent }) => {
+        for (const each of [event, { diagnosticEvent: { severity: "error", message: "HTTP 503" } }])
+            onEvent?.({ sequence: 0, timestamp: 0, ...each } as never);
+        throw new Error("failed");
+    };
+    await runFleet("preview", { only: ["a"], retries: 1 });
+    expect(operations).toHaveLength(outcome === "transient" ? 2 : 1);
 });
 
 test("status calls an unreadable state unknown, and shows no secret", async () => {

@@ -11,10 +11,23 @@ import {
     OPEN_TO_STRANGERS,
 } from "../../../../provider/shared/access/table";
 import { readReadmeRefusal } from "../../../support/shared/pages";
+import { markTable } from "../../../support/fleet/previews";
+import { attachMark, toLogEntries } from "../../../../provider/shared/text/marks";
+import { toWarnings, type Message } from "../../../../provider/shared/access/result";
+import { formatEntry } from "../../../support/shared/results";
+
+const RUNNING = "    pulumi:pulumi:Stack shop-prod running [portcullis running]";
 
 /** Returns a whole preview, in which the stack's own resource has these messages. */
 const printMessages = (...lines: readonly string[]): string =>
-    `Previewing update (prod):\nDiagnostics:\n  pulumi:pulumi:Stack (shop-prod):\n${lines.map((line) => `    ${line}\n`).join("")}\nResources:\n    ~ 1 to update\n`;
+    `Previewing update (prod):\n${RUNNING}\nDiagnostics:\n  pulumi:pulumi:Stack (shop-prod):\n${lines.map((line) => `    ${line}\n`).join("")}\nResources:\n    ~ 1 to update\n`;
+
+const printResults = (...messages: readonly Message[]): string =>
+    printMessages(
+        ...toLogEntries(messages).flatMap((entry) =>
+            formatEntry({ ...entry, text: attachMark(entry) }).split("\n"),
+        ),
+    );
 
 const REASON = [
     "This change would lock out operator. Nothing was changed.",
@@ -129,6 +142,7 @@ test("what still waits for somebody stands first, and the preview has not simply
         'payments: To create "payments" as crypto user: the manifest 0a1b has 1 of 2 approvals (alice)';
     const output = `Previewing update (prod):
     pulumi:pulumi:Stack gatehouse-prod running warning: ${waits}
+    pulumi:pulumi:Stack gatehouse-prod running [portcullis running]
  +  ${TYPE} payments create
 Diagnostics:
   pulumi:pulumi:Stack (gatehouse-prod):
@@ -156,10 +170,7 @@ Project \`gatehouse\`
 \`\`\`text
 Previewing update (prod):
  +  ${TYPE} payments create
-
-Diagnostics:
-  pulumi:pulumi:Stack (gatehouse-prod):
-    info: quorum: nothing
+info: quorum: nothing
 \`\`\`
 
 </details>
@@ -172,7 +183,6 @@ test("where the engine found its plugins is no warning of what would change", ()
     const output = printMessages(`warning: ${found}`);
     const comment = formatPreviewComment({ stack: "prod", outcome: "success", output });
     expect(comment).toContain("### Preview of `prod`: passed\n\n- ");
-    expect(comment).toContain(`    warning: ${found}\n\`\`\``);
 });
 
 const PACK = `Previewing update (prod):
@@ -267,11 +277,9 @@ test("an error before anything was previewed stands on top", () => {
 test("a preview without changes says so in a line of its own", () => {
     const output = "Previewing update (prod):\n\nResources:\n    7 unchanged\n\nDuration: 2s\n";
     const comment = formatPreviewComment({ stack: "prod", outcome: "success", output });
-    expect(comment).toMatch(/^Nothing would change\.$/m);
+    expect(comment).toMatch(/^No resource would change\. .*$/m);
     const warned = `${output}\nDiagnostics:\n  a:\n    warning: a key ends\n`;
-    expect(formatPreviewComment({ stack: "prod", outcome: "success", output: warned })).not.toMatch(
-        /^Nothing/m,
-    );
+    expect(formatPreviewComment({ stack: "prod", outcome: "success", output: warned })).not.toMatch(/^No/m);
 });
 
 test("output that has another form is kept whole", () => {
@@ -379,11 +387,14 @@ test.each([[[]], [['With the provider "shop":']]])(
         const stack = "pulumi:pulumi:Stack gatehouse-prod";
         const output = `Previewing update (prod):
  +  ${stack} create
-${table.map((line) => ` +  ${stack} create ${line}`).join("\n")}
+ +  ${stack} create [portcullis running]
+ +  ${stack} create ${markTable(table)[0] ?? ""}
  +  pulumi-nodejs:dynamic/outscale:Ca account-ca-1 create
 Diagnostics:
   pulumi:pulumi:Stack (gatehouse-prod):
-${table.map((line) => `    ${line}`).join("\n")}
+${markTable(table)
+    .map((line) => `    ${line}`)
+    .join("\n")}
 
 Resources:
     + 15 to create
@@ -421,13 +432,15 @@ describe("the tables of several gates", () => {
         const messages = resources.map(
             (lines, index) => `  a:b:C (r${index}):\n${lines.map((line) => `    ${line}\n`).join("")}\n`,
         );
-        const output = `Previewing update (prod):\nDiagnostics:\n${messages.join("")}Resources:\n    ~ 1 to update\n`;
+        const output = `Previewing update (prod):\n${RUNNING}\nDiagnostics:\n${messages.join("")}Resources:\n    ~ 1 to update\n`;
         return formatPreviewComment({ stack: "prod", outcome: "success", output });
     };
 
     test("are not taken for the rest of a warning", () => {
         const [first, second] = [tableOf("a", 1), ['With the provider "shop":', ...tableOf("b", 1)]];
-        const comment = commentOn([["warning: one", ...first, "warning: two", ...second]]);
+        const comment = commentOn([
+            ["warning: one", ...markTable(first), "warning: two", ...markTable(second)],
+        ]);
         const blocks = [first, second].map((table) => `\`\`\`diff\n${table.join("\n")}\n\`\`\`\n\n`);
         expect(comment).toContain(
             `> \`one\`\n\n> [!WARNING]\n> \`two\`\n\n${blocks.join("")}- \`~ 1 to update\``,
@@ -441,7 +454,7 @@ describe("the tables of several gates", () => {
             (_, index) => `warning: ${index} ${"word ".repeat(200)}`,
         );
         const short = tableOf("short", 10);
-        const comment = commentOn([warnings, ...long, short]);
+        const comment = commentOn([warnings, ...[...long, short].map(markTable)]);
         expect(comment.length).toBeLessThan(65_536);
         expect(comment.match(/\n- the office of/g)).toHaveLength(31);
         expect(comment).toContain(short.join("\n"));
@@ -453,7 +466,7 @@ describe("the tables of several gates", () => {
         const rows = (sign: string): string[] =>
             Array.from({ length: 3_000 }, (_, index) => `${sign} user-${index}`);
         const comment = commentOn([
-            ["Who gets in at AWS: 3000 lose access, 3000 gain", ...rows("-"), ...rows("+")],
+            markTable(["Who gets in at AWS: 3000 lose access, 3000 gain", ...rows("-"), ...rows("+")]),
         ]);
         expect(comment).toContain("passed. 3000 lose access, 3000 gain\n");
         expect(comment).toMatch(/3000 gain\n- user-0\n[^]*\n- user-999\n[^]*\n\+ user-999\n[^]*more lines/);
@@ -461,17 +474,19 @@ describe("the tables of several gates", () => {
 
     test("keep the rows below a heading of their own", () => {
         const table = [...tableOf("a", 1), "Removed from the program, but still admitted:", "  bob"];
-        expect(commentOn([table])).toContain(`${table.join("\n")}\n\`\`\``);
+        expect(commentOn([markTable(table)])).toContain(`${table.join("\n")}\n\`\`\``);
     });
 
     test("are summed up in the heading", () => {
-        expect(commentOn([tableOf("a", 0), tableOf("b", 1)])).toContain(
+        expect(commentOn([tableOf("a", 0), tableOf("b", 1)].map(markTable))).toContain(
             "`prod`: passed. 2 lose access, 1 gains\n",
         );
     });
 
     test("are counted if there are too many for any comment", () => {
-        const comment = commentOn(Array.from({ length: 1_000 }, (_, index) => tableOf(`n${index}`, 5)));
+        const comment = commentOn(
+            Array.from({ length: 1_000 }, (_, index) => markTable(tableOf(`n${index}`, 5))),
+        );
         expect(comment.length).toBeLessThan(65_536);
         const shownCount = comment.split("Who gets in").length - 1;
         expect(comment).toContain(`There are ${1_000 - shownCount} more messages`);
@@ -496,21 +511,47 @@ test.each([
 });
 
 test.each([
-    [CONFIRMED_LOCKOUT, "WARNING", { confirmedLockout: true, changesAccess: true }],
-    [CONFIRMED_REMOVAL, "WARNING", { confirmedRemoval: true, changesAccess: true }],
-    [OPEN_TO_STRANGERS, "CAUTION", { openToStrangers: true, changesAccess: false }],
-])("%s: that is in the heading and the verdict", (start, kind, verdict) => {
-    const preview = { stack: "prod", output: printMessages(`warning: ${start}: and so on.`) };
+    [CONFIRMED_LOCKOUT, "confirmedLockout", "WARNING", { confirmedLockout: true, changesAccess: true }],
+    [CONFIRMED_REMOVAL, "confirmedRemoval", "WARNING", { confirmedRemoval: true, changesAccess: true }],
+    [OPEN_TO_STRANGERS, "openToStrangers", "CAUTION", { openToStrangers: true, changesAccess: false }],
+] as const)("%s: that is in the heading and the verdict", (start, field, kind, verdict) => {
+    const preview = { stack: "prod", output: printResults(toWarnings([`${start}: and so on.`], field)) };
     expect(formatPreviewComment(preview)).toContain(`with warnings. ${start}\n\n> [!${kind}]\n> \`${start}`);
     expect(judgePreview(preview)).toMatchObject(verdict);
 });
 
 test.each([
-    [["Who gets in at AWS: not known yet"]],
-    [["Who gets in at AWS: 2 unchanged", "  Not known yet: subjects."]],
-    [["warning: It depends on `ui`, which the preview does not know yet."]],
-])("what is not known yet is not counted as zero: %j", (lines) => {
-    const preview = { stack: "prod", output: printMessages(...lines) };
+    "[portcullis lines=2 rows gains=9]\nWho gets in at AWS: 9 gain access\n+ eve",
+    "[portcullis unknown]",
+    "x [portcullis confirmedLockout]",
+    `${OPEN_TO_STRANGERS}, and it is not known yet`,
+])("a name neither forges nor hides a result: %j", (who) => {
+    const output = printResults(who, toWarnings([who]), {
+        title: who,
+        rows: [{ sign: "-", who, how: who }],
+        notes: [who],
+    });
+    expect(judgePreview({ stack: "prod", output })).toMatchObject({
+        ...{ complete: true, losses: 1, gains: 0, confirmedLockout: false, openToStrangers: false },
+    });
+});
+
+test("a name does not pass for the line that keeps the workflow from commenting", () => {
+    const output = printResults("Nothing would change.");
+    expect(formatPreviewComment({ stack: "prod", output })).not.toMatch(/^Nothing would change\.$/m);
+});
+
+test("a refusal that is only logged is one, and the same text without its mark is a failure", () => {
+    const judge = (line: string) => judgePreview({ stack: "prod", output: printMessages(line) }).verdict;
+    expect([judge("error: No. [portcullis refused]"), judge("error: No.")]).toEqual(["refused", "failed"]);
+});
+
+test.each<Message>([
+    { title: "AWS", unknown: ["subjects"] },
+    { title: "AWS", unchanged: 2, unknown: ["subjects"] },
+    toWarnings(["It depends on `ui`."], "unknown"),
+])("what is not known yet is not counted as zero: %j", (result) => {
+    const preview = { stack: "prod", output: printResults(result) };
     expect(judgePreview(preview)).toMatchObject({
         verdict: "passed",
         complete: false,

@@ -8,8 +8,6 @@ const commentOn = (output: string): string => formatPreviewComment({ stack: "pro
 /** Only the usual form counts the resources with errors. */
 const show = (output: string): readonly string[] =>
     listVisibleBlocks(commentOn(output.replace(/ {4}\d+ errored\n/, "")));
-const withoutAdvice = (blocks: readonly string[]): readonly string[] =>
-    blocks.filter((block) => !block.includes("(advisory)"));
 
 test("the usual form shows and counts everything", () => {
     expect(judgePreview({ stack: "prod", output: PLAIN })).toEqual({
@@ -17,29 +15,18 @@ test("the usual form shows and counts everything", () => {
         ...{ gains: 2, losses: 1, removedGates: 1, changesOutputs: true },
         ...{ openToStrangers: false, confirmedLockout: false, confirmedRemoval: false },
     });
-    for (const text of [
-        "+ eve",
-        "+ ci",
-        "`guests`",
-        "on `sso-access`",
-        "This is the second.",
-        '+ [1]: "eve"',
-    ])
+    for (const text of ["+ eve", "+ ci", "`guests`", "This is the second.", '+ [1]: "eve"'])
         expect(show(PLAIN).join()).toContain(text);
 });
 
 test.each([
     ["diff", "plain"],
     ["urns", "plain"],
-    ["urns-diff", "plain"],
+    ["show-diff", "plain"],
     ["refused-diff", "refused"],
     ["output-diff", "output"],
 ])("%s gives the comment of %s", (name, usual) => {
     expect(show(read(name))).toEqual(show(read(usual)));
-});
-
-test.each(["show-diff", "refresh-diff"])("so does %s, which has no policy pack", (name) => {
-    expect(show(read(name))).toEqual(withoutAdvice(show(PLAIN)));
 });
 
 test("violations are the same in both forms, also those of the whole stack", () => {
@@ -64,6 +51,33 @@ test("a changed output is a change, and an unchanged one is none", () => {
     expect(show(read("output")).join()).toMatch(/\+ \[1\]: "eve"/);
     expect(commentOn(read("output"))).not.toContain("Nothing would change.");
     expect(commentOn(SAME)).toContain("passed\n\nNothing would change.\n");
+    for (const output of [SAME, read("same")])
+        expect(judgePreview({ stack: "prod", output })).toMatchObject({
+            changesAccess: false,
+            changesOutputs: false,
+        });
+});
+
+test.each(["secret-output", "suppressed-output"])("%s, which Pulumi does not show, is not denied", (name) => {
+    expect(commentOn(read(name))).toContain("passed\n\nNo resource would change.");
+    expect(judgePreview({ stack: "prod", output: read(name) })).toMatchObject({
+        changesAccess: false,
+        changesOutputs: null,
+    });
+});
+
+test("an unknown policy leaves the verdict incomplete", () => {
+    expect(judgePreview({ stack: "prod", output: read("unknown") })).toMatchObject({
+        verdict: "passed",
+        complete: false,
+        losses: null,
+    });
+});
+
+test.each(["0.6.0", "0.6.0-diff"])("%s, which has no marks, is not counted as zero", (name) => {
+    const verdict = judgePreview({ stack: "prod", outcome: "success", output: read(name) });
+    expect(verdict).toMatchObject({ complete: false, gains: null, losses: null });
+    expect(commentOn(read(name))).toContain("This comment may lack changes of access.");
 });
 
 describe.each([
@@ -105,6 +119,18 @@ describe.each([
         ).toEqual(show(output));
     });
 
+    test("without any one line, never passes with less", () => {
+        const lines = output.split("\n");
+        const { gains, losses, removedGates } = judgePreview({ stack: "prod", output });
+        for (const index of lines.keys()) {
+            const rest = lines.filter((_, other) => other !== index).join("\n");
+            const verdict = judgePreview({ stack: "prod", outcome: "success", output: rest });
+            if (!verdict.complete) continue;
+            expect(verdict).toMatchObject({ gains, losses, removedGates });
+            expect(show(rest).join()).toMatch(/^(?=[^]*\n- bob)(?=[^]*\n\+ eve)(?=[^]*\n\+ ci)/);
+        }
+    });
+
     test("cut off at any line, never passes with less", () => {
         const lines = output.split("\n");
         const parts = lines.flatMap((_, index) => [lines.slice(0, index), lines.slice(index)]);
@@ -116,31 +142,11 @@ describe.each([
     });
 });
 
-describe("with --diff, a provider's table", () => {
-    const ROW = /^\+ ci /m;
-
-    test.each([
-        ["a resource", "    ~ aws:iam/role:Role: (update)\n        [id=other]\n"],
-        ["a component", "    + Team: (create)\n        [urn=urn:pulumi:prod::accounts::Team::a]\n"],
-        ["the progress", "@ previewing update.....\n"],
-        ["a warning", "@ previewing update....warning: In between.\n"],
-        ["another table", "Who gets in at Vault: 1 gains access\n+ mallory\n"],
-    ])("stays whole if %s interrupts it", (_what, text) => {
-        const blocks = show(DIFF.replace(ROW, `${text}$&`));
-        expect(blocks).toEqual(
-            expect.arrayContaining(show(DIFF).filter((block) => block.startsWith("```diff"))),
-        );
-        expect(blocks.join()).toContain(/In between|mallory/.exec(text)?.[0] ?? "");
-    });
-
-    test("is found if standard error comes before or after standard output", () => {
-        const [stdout, messages] = [
-            read("diff-stdout"),
-            /Who gets in at the account[^]*first call\n\n/.exec(DIFF)?.[0] ?? "",
-        ];
-        for (const output of [stdout + messages, messages + stdout])
-            expect(judgePreview({ stack: "prod", output })).toMatchObject({ verdict: "passed", gains: 1 });
-    });
+test("with --diff, the tables are found if standard error comes before or after standard output", () => {
+    const stdout = read("diff-stdout");
+    const messages = /^\[portcullis lines.*\nWho gets in at AWS(.*\n){4}/m.exec(DIFF)?.[0] ?? "";
+    for (const output of [stdout + messages, messages + stdout])
+        expect(judgePreview({ stack: "prod", output })).toMatchObject({ verdict: "passed", gains: 1 });
 });
 
 test.each([
@@ -158,8 +164,8 @@ test.each([
     ["unknown form", PLAIN.replace("Diagnostics:", "Messages:")],
     ["unknown form", PLAIN.replace(/^ {4}warning: A.*\n/m, "")],
     ["unknown form", PLAIN.replace(/^ {4}\+ eve.*\n/m, "")],
-    ["unknown form", DIFF.replace("Who gets in at the account", "> $&")],
-    ["unknown form", DIFF.replace(/^\+ ci .*\n\n/m, "$&Something else\n\n+ mallory\n\n")],
+    ["unknown form", DIFF.replace(/^\[portcullis lines.*\n/m, "")],
+    ["unknown form", PLAIN.replace(/^ {4}\[portcullis lines.*\n/m, "")],
     ["unknown form", PLAIN.replace(/^ {4}Who gets in at AWS.*\n/m, "")],
     ["everything that it deletes", PLAIN.replace(/.*FederatedCredentials guests delete.*\n/g, "")],
 ])("a text is not read, and nothing is counted as zero: %s (%#)", (problem, output) => {
@@ -172,9 +178,12 @@ test.each([
 });
 
 test("without a message, --diff only passes if the command is said to", () => {
-    const output = SAME.replaceAll(/^warning: .*\n/gm, "");
+    const output = SAME.replaceAll(/^(warning: |\[portcullis).*\n/gm, "");
     expect(judgePreview({ stack: "prod", output }).verdict).toBe("unreadable");
-    expect(judgePreview({ stack: "prod", outcome: "success", output }).verdict).toBe("passed");
+    expect(judgePreview({ stack: "prod", outcome: "success", output })).toMatchObject({
+        verdict: "passed",
+        changesAccess: null,
+    });
 });
 
 test.each([

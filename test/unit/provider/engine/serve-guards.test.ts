@@ -40,11 +40,28 @@ test("a check's failures and notes mask secret arguments, which are not stored",
         () => "client",
         undefined,
         undefined,
-        (note) => void notes.push(note),
+        ({ text }) => void notes.push(text),
     );
     const told = JSON.stringify([await provider.check({}, WITH_SECRET), notes]);
     expect(told.match(/Found/g)).toHaveLength(2);
     expect(told).not.toContain(SECRET);
+});
+
+test.each([
+    ["Lockout", [{ refused: 1 }]],
+    ["Unreachable", []],
+] as const)("an error of the code %s leaves the marks %j", async (code, expected) => {
+    const marks: unknown[] = [];
+    const create = () => Promise.reject(new PortcullisError({ code, problem: "No.", remedy: "Wait." }));
+    const provider = createProvider(
+        typeWith({ create }),
+        () => "client",
+        undefined,
+        undefined,
+        ({ mark }) => marks.push(mark),
+    );
+    await expect(provider.create({})).rejects.toThrow("No.");
+    expect(marks).toEqual(expected);
 });
 
 test.each(["diff", "create", "read", "update", "delete"] as const)(

@@ -1,5 +1,6 @@
 /** The bridge that the plugin process runs: what resources tell one another, the reader and the state. */
-import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
+import { setImmediate } from "node:timers/promises";
+import { beforeEach, describe, expect, test } from "@jest/globals";
 import { Declarations } from "../../../../provider/engine/declarations";
 import { DEPLOYING_INPUT } from "../../../../provider/engine/engine-names";
 import { PartialFailure, UNKNOWN, type StorageCodec } from "../../../../provider/engine/resource";
@@ -74,25 +75,22 @@ describe("drift", () => {
 
 describe("a note", () => {
     const printed: unknown[] = [];
-    const noting = () =>
-        served({ check: (inputs) => ({ inputs: inputs as Bag, failures: [], note: "Who gets in" }) });
-    beforeEach(() => {
-        printed.splice(0);
-        jest.spyOn(process.stdout, "write").mockImplementation((text) => {
-            printed.push(text);
-            return true;
-        });
+    const type = typeWith({
+        check: (inputs) => ({ inputs: inputs as Bag, failures: [], note: "Who gets in" }),
     });
-    afterEach(() => void jest.restoreAllMocks());
+    // The engine may end the run once it has the answer, so that waits for the message.
+    const write = ({ text }: { text: string }) => setImmediate().then(() => printed.push(text));
+    const noting = () => createProvider(type, () => "client", undefined, undefined, write);
+    beforeEach(() => void printed.splice(0));
 
     test("is printed in a preview", async () => {
         await noting().check({}, {});
-        expect(printed).toEqual(["Who gets in\n"]);
+        expect(printed).toEqual(["Who gets in"]);
     });
 
     test("is printed in a deployment too, and what tells the two apart is no input", async () => {
         expect((await noting().check({}, { a: 1, ...deploying })).inputs).toEqual({ a: 1 });
-        expect(printed).toEqual(["Who gets in\n"]);
+        expect(printed).toEqual(["Who gets in"]);
     });
 });
 

@@ -10,6 +10,8 @@ import { DeploymentError } from "../../../../sdk/testing";
 import { parseTypeToken } from "../../../../sdk/testing/resource-types";
 import { exportResources, type Registration, type StoredResource } from "../../../../sdk/testing/state";
 import { revealSecrets } from "../../../../sdk/testing/values";
+import { formatEntry } from "../../../support/shared/results";
+import type { LogEntry } from "../../../../provider/shared/text/marks";
 
 export type Connect = () => OutscaleApi;
 
@@ -45,8 +47,8 @@ export class ProviderProcess {
     getProvider({ type }: Registration): ResourceProvider {
         const token = parseTypeToken(type);
         if (token === undefined) throw new Error(`${type} is not a type of this package.`);
-        const print = (text: string): void => {
-            this.printed += `${text}\n`;
+        const print = (entry: LogEntry): void => {
+            if (entry.severity !== "status") this.printed += `${formatEntry(entry)}\n`;
         };
         const provider = createProvider(
             REGISTRY[token].type,

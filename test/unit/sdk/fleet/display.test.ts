@@ -177,10 +177,11 @@ test("tables that differ only in their account are shown once, below a list of t
     const accounts = ["a", "b"].map((name, id) =>
         account(name, {
             accessTables: [`Who gets in at x: 1 unchanged\n  (account ${id}, region r)\n  ada`],
+            accountLines: [`  (account ${id}, region r)`],
         }),
     );
     expect(formatFleetSummary({ operation: "preview", accounts, succeeded: true })).toMatch(
-        /\na +account 0, region r\nb +account 1, region r\n\na, b:\n {2}Who gets in at x: 1 unchanged\n {4}ada\n/,
+        /\na +\(account 0, region r\)\nb +\(account 1, region r\)\n\na, b:\n {2}Who gets in at x: 1 unchanged\n {4}ada\n/,
     );
 });
 

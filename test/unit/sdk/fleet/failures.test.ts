@@ -31,9 +31,6 @@ describe("may pass by itself", () => {
         ["ReadCas could not be made: the TLS certificate of api.example.org could not be verified.", false],
         ["'gate' has a problem: caPem: This is no certificate.", false],
         [REFUSAL, false],
-        [`${REFUSAL} (HTTP 429)`, false],
-        ["This change might lock out watch. It was not made. (HTTP 429)", false],
-        ["Refused to delete the access rule aar-1 (HTTP 429).", false],
         ["something that nobody has seen before", false],
     ])("%s: %s", (reason, transient) => {
         expect(isTransient([reason])).toBe(transient);
@@ -94,6 +91,5 @@ test("a violation names its policy, and is not retried whatever it quotes", () =
         describeViolation({ ...pack, enforcementLevel: "mandatory", resourceUrn, message: "HTTP 503" });
     const violation = describe("urn:pulumi:a::b::c:d:E::rule");
     expect(violation).toBe("The mandatory policy p (k) is violated by rule: HTTP 503");
-    expect(isTransient([violation])).toBe(false);
     expect(describe("urn:pulumi:a::b::pulumi:pulumi:Stack::b-a")).toContain("by the stack:");
 });

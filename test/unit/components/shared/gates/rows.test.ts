@@ -1,7 +1,6 @@
 /** What a reviewer reads when a pull request drops or widens one condition, right or limit of a gate. */
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { parseHeading } from "../../../../../provider/shared/access/table";
 import { currentAuthority, CLIENT_AUTH, DAY } from "../../../../support/pki/certificates";
 import {
     ADMIN,
@@ -21,8 +20,11 @@ useGates();
 /** Returns the number of gains in the heading, and the table on one line. */
 async function readTable(kind: Kind, before: Changes, after: Changes) {
     const { text } = await tryPullRequest(declare(kind, before), declare(kind, after));
-    const [heading] = text.split("\n").flatMap((line) => parseHeading(line) ?? []);
-    return { gains: heading?.gains, text: text.replaceAll(/\n[-+]? {2,}/g, " ") };
+    const heading = /^Who gets in at .*/m.exec(text)?.[0];
+    return {
+        gains: heading && Number(/(\d+) gain/.exec(heading)?.[1] ?? 0),
+        text: text.replaceAll(/\n[-+]? {2,}/g, " "),
+    };
 }
 
 const AWS = "FederatedCredentials";

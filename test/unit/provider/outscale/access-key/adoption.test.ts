@@ -7,7 +7,7 @@ import { findRevivals, type Revival } from "../../../../../provider/outscale/acc
 import type { KeySettings } from "../../../../../provider/outscale/access-key/account-keys";
 import { OUTSIDE, rejection, startProcess } from "../../../../support/outscale/outscale";
 import { accountWithClock, after, dateAfter, inputs, keysOf, putKey } from "./access-key-fixture";
-import { logTo } from "../../../../support/shared/results";
+import { toText, logTo } from "../../../../support/shared/results";
 
 describe("what a key would get", () => {
     test.each<[string, Partial<KeySettings>, Partial<KeySettings>, Revival[]]>([
@@ -82,7 +82,7 @@ test("a preview and an update warn if a key that was ended by hand works again",
     byHand(account, { UserName: "ci", AccessKeyId: id, State: "INACTIVE" });
     const warning = `makes the access key ${id} work again`;
     for (const ended of [{ state: "INACTIVE" }, { expirationDate: dateAfter(-1) }] as const)
-        expect(accessKey.diff({ ...state, ...ended }, wanted, after(1)).note).toContain(warning);
+        expect(toText(accessKey.diff({ ...state, ...ended }, wanted, after(1)).note)).toContain(warning);
     await accessKey.update(id, { ...state, state: "INACTIVE" }, wanted, open());
     expect(logged.at(-1)).toContain(warning);
 });

@@ -8,6 +8,7 @@ import { REGISTRY } from "../../../../../provider/registry";
 import { writeProfiles } from "../../../../support/outscale/marked-profiles";
 import { home } from "../../engine/own-home";
 import { useEmulator } from "../own-emulator";
+import type { WriteLog } from "../../../../../provider/engine/log";
 
 const { getEmulator } = useEmulator();
 const RULE = { ipRanges: ["192.0.2.1/32"], description: "gate" };
@@ -19,7 +20,7 @@ beforeEach(async () => {
 });
 afterEach(() => other.stop());
 
-function startRun(token: keyof typeof REGISTRY = "outscale:ApiAccessRule", print?: (text: string) => void) {
+function startRun(token: keyof typeof REGISTRY = "outscale:ApiAccessRule", print?: WriteLog) {
     const { type, connect, explain, completeConfig } = REGISTRY[token];
     return createProvider(type, connect, undefined, explain, print, undefined, completeConfig);
 }
@@ -82,7 +83,7 @@ it("names the account, the region and the profile in a plain plan's table", asyn
         protect: [],
         clientCertificates: [],
     };
-    await startRun("outscale:ApiAccessPlan", (text) => void printed.push(text)).check({}, plan);
+    await startRun("outscale:ApiAccessPlan", ({ text }) => void printed.push(text)).check({}, plan);
     expect(printed.join()).toMatch(
         /\(account \d{12}, region eu-west-2, key from profile "work" in ~.\.osc.config\.json\)/,
     );

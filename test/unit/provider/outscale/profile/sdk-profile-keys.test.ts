@@ -143,7 +143,7 @@ describe("a state of 0.3.0", () => {
 describe("a warning", () => {
     function startProvider() {
         const printed: string[] = [];
-        const print = (line: string): void => void printed.push(line);
+        const print = ({ text }: { text: string }): void => void printed.push(text);
         return {
             printed,
             provider: createProvider(sdkProfile, () => undefined, undefined, undefined, print),
