@@ -1,5 +1,6 @@
 /** Reads the settings of the snapshot commands from flags and environment variables, and their secrets from files. */
 import { isSwitchedOff } from "../../../provider/shared/settings/switched-off";
+import { PortcullisError } from "../../../provider/shared/errors";
 import { errorCode } from "../../../provider/shared/error-code";
 import type { VaultTarget } from "../../../provider/vault/client/client";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
@@ -236,7 +237,9 @@ export function readFlagFile(path: string, flag: string, limit?: Limit): string 
         throw invalidSettingError(
             flag,
             `The file ${path}, named by ${flag}, cannot be read (${errorCode(error)}).`,
-            "Correct the path, or the permissions of the file.",
+            error instanceof PortcullisError
+                ? error.remedy
+                : "Correct the path, or the permissions of the file.",
         );
     }
 }

@@ -65,15 +65,15 @@ function isContinuedBy(last: StoredSnapshot, next: StoredSnapshot): boolean {
     if (!hasNodes(next)) return true;
     // A restored server has the canary from inside a snapshot, which names the snapshot before that one.
     if (hasCommonNode(last, next)) return previous === undefined || previous >= earlier.savedAt;
-    // An upgrade replaces every node between two saves.
-    return isLinked && (earlier.address ?? later.address) === later.address;
+    // The upgrade from 0.6.0 replaces every node of a VaultCluster between two saves.
+    return isLinked && earlier.address === undefined;
 }
 
 function hasNodes({ nodes = [] }: StoredSnapshot): boolean {
     return nodes.length > 0;
 }
 
-function hasCommonNode({ nodes }: StoredSnapshot, other: StoredSnapshot): boolean {
+export function hasCommonNode({ nodes }: StoredSnapshot, other: StoredSnapshot): boolean {
     return nodes?.some((node) => other.nodes?.includes(node)) === true;
 }
 

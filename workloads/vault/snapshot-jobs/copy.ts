@@ -34,7 +34,7 @@ export function selectForCopying(
     const copies = new Map(target.map((copy) => [copy.id, copy]));
     const both = new Map([...copies, ...source.map((original) => [original.id, original] as const)]);
     const clusters = groupByCluster([...both.values()]);
-    const expired = clusters.flatMap((cluster) => selectExpired(cluster, keepLast));
+    const expired = clusters.flatMap((cluster) => selectExpired(cluster.snapshots, keepLast));
     const skipped = selectDispensable(clusters, expired);
     const selected = clusters.flatMap(({ snapshots }) => {
         const ownCopies = snapshots.flatMap(({ id }) => copies.get(id) ?? []);

@@ -1,5 +1,6 @@
 /** Deletes a Vault cluster's old snapshots from the bucket, each with its manifest and its drill's receipt. */
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
+import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
 import { manifestKey, receiptKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import {
@@ -10,7 +11,15 @@ import {
     type Catalogue,
     type StoredSnapshot,
 } from "./catalogue";
-import { findClusterToPrune, groupByCluster, selectDispensable, type Cluster } from "./clusters";
+import {
+    findClusterToPrune,
+    groupByCluster,
+    hasCommonNode,
+    selectDispensable,
+    type Cluster,
+} from "./clusters";
+
+const MAX_NAMES = 3;
 
 export interface PruneSelection {
     /** The snapshots that stay, of every cluster. */
@@ -28,7 +37,10 @@ export interface PruneSelection {
  * choose any name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not
  * failed any, if possible one that was not written again.
  */
-export function selectExpired({ snapshots }: Cluster, keepLast: number): readonly StoredSnapshot[] {
+export function selectExpired(
+    snapshots: readonly StoredSnapshot[],
+    keepLast: number,
+): readonly StoredSnapshot[] {
     const newest = [newestFirst, newestNameFirst].flatMap((order) =>
         [...snapshots].sort(order).slice(0, keepLast),
     );
@@ -40,6 +52,24 @@ export function selectExpired({ snapshots }: Cluster, keepLast: number): readonl
         unfailed.find(({ isRewritten }) => !isRewritten) ?? unfailed[0],
     ]);
     return snapshots.filter((snapshot) => !retained.has(snapshot));
+}
+
+/**
+ * Lists the snapshots that the same job has saved: under its name, or else at its address. The cluster may have more,
+ * because a server that was restored from a later backup, and has the original's nodes' names, continues it perfectly.
+ */
+function listOwn(
+    { snapshots, newest }: Cluster,
+    savedBy = newest.manifest.savedBy,
+): readonly StoredSnapshot[] {
+    return snapshots.filter((snapshot) => {
+        const { address, savedBy: name } = snapshot.manifest;
+        if (name !== undefined || savedBy !== undefined) return name === savedBy;
+        if (snapshot.nodes === undefined) return false;
+        return (
+            address === newest.manifest.address || (address === undefined && hasCommonNode(snapshot, newest))
+        );
+    });
 }
 
 /**
@@ -61,13 +91,19 @@ export function selectForPruning(
     }
     const clusters = groupByCluster(good);
     const { cluster, notice } = findClusterToPrune(clusters, savedBy);
-    const expired = cluster === undefined ? [] : selectExpired(cluster, keepLast);
-    const proven = expired.filter(({ nodes }) => nodes !== undefined);
-    const dropped = selectDispensable(clusters, proven);
+    const own = cluster === undefined ? [] : listOwn(cluster, savedBy);
+    const dropped = selectDispensable(clusters, selectExpired(own, keepLast));
     const oldestRetained = cluster && (good[keepLast - 1] ?? good.at(-1));
-    const unread = `Snapshots that release 0.6.0 or earlier saved are kept (${expired.length - proven.length}), because only their archives show whose they are, and could not be read. To delete them, run \`portcullis snapshot prune\` once with s3:GetObject on the archives.`;
+    const isOwn = new Set(own);
+    const spared = clusters
+        .filter((each) => savedBy === undefined || each.savedBy === savedBy)
+        .flatMap(({ snapshots }) => snapshots.filter((snapshot) => !isOwn.has(snapshot)));
+    const reason = `Prune leaves ${joinNamesTruncated(
+        spared.map(({ id }) => id),
+        MAX_NAMES,
+    )}, which may be another server's: the name, the address or the nodes differ, or a restore came in between. If you need them no longer, delete their objects from the bucket.`;
     return {
-        notice: proven.length < expired.length ? unread : notice,
+        notice: notice ?? (spared.length === 0 ? undefined : reason),
         keep: good.filter((snapshot) => !dropped.has(snapshot)),
         drop: good.filter((snapshot) => dropped.has(snapshot)),
         orphans: orphans.filter(

@@ -23,7 +23,10 @@ const ORIGINS = {
     c: CLONE,
     R: { ...CLONE, savedBy: "staging" },
     // Restored from a snapshot that was taken by hand after production's of the second day.
-    h: { ...CLONE, previous: "2026-01-02T00:00:00.000Z" },
+    h: { ...CLONE, address: PROD.address, previous: "2026-01-02T00:00:00.000Z" },
+    // Such a server with the names of production's nodes, which looks like production through a tunnel.
+    j: { ...PROD, address: STAGING.address },
+    J: { ...PROD, savedBy: "staging" },
     // Staging in another Kubernetes cluster: with production's address, and then with its nodes' names too.
     a: { ...CLONE, address: PROD.address },
     w: { ...CLONE, address: PROD.address, nodes: PROD.nodes },
@@ -33,6 +36,7 @@ const ORIGINS = {
     e: { clusterId: "prod", address: PROD.address, nodes: PROD.nodes, term: 2 },
     // Production through a tunnel, and with new nodes.
     t: { ...PROD, address: "https://127.0.0.1:8200" },
+    m: { ...PROD, nodes: ["2@p", "3@p"] },
     u: { ...PROD, nodes: ["3@p"] },
     U: { ...PROD, nodes: ["3@p"], savedBy: "prod" },
     // The restored server through the same tunnel.
@@ -63,24 +67,24 @@ describe("prune", () => {
         ["the original's, beside a cluster that was restored from it", "PCPC", "staging", [1, 3, 4]],
         ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
         ["all of a restored cluster that an old release saves", "PkkP", "prod", [2, 3, 4]],
-        ["the original's, if an old release saved the restored server last", "ookkRR", "staging", [1, 2, 6]],
-        ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 3, 5]],
-        ["none of its old manifests, after the upgrade has replaced every node", "ooUU", "prod", [4]],
+        ["the original's, if an old release saved the restored server last", "ookkcc", undefined, [1, 2, 6]],
+        ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 2, 3, 4, 5]],
+        ["old manifests of other nodes, although it names their last", "oouu", undefined, [1, 2, 3, 4]],
         ["the original's, beside a restored server at the same address", "ppaa", undefined, [1, 2, 4]],
-        [
-            "the original's, beside one that names its last snapshot, but has another address",
-            "pphc",
-            undefined,
-            [1, 2, 3, 4],
-        ],
+        ["the original's, beside one that was restored from a later backup", "pphaa", undefined, [1, 2, 5]],
+        ["the original's, beside such a twin at another address", "ppjj", undefined, [1, 2, 4]],
+        ["the original's, beside such a twin with a name", "ppJJ", "staging", [1, 2, 4]],
+        ["the original's old manifests, beside such a twin with a name", "ooJJ", "staging", [1, 2, 4]],
+        ["its own newest, although such a twin has saved since", "PPjj", "prod", [2, 3, 4]],
+        ["none of its old manifests, without a name", "oopp", undefined, [4]],
         ["the original's, beside one that has no canary either", "ppbb", undefined, [1, 2, 4]],
         ["the original's, beside one that has its nodes' names too", "ppwww", undefined, [1, 2, 3, 5]],
         ["the original's, beside one that only its Raft term gives away", "ppee", undefined, [1, 2, 4]],
-        ["another cluster's old manifests, but not its own", "oozzS", "staging", [1, 2, 5]],
+        ["all old manifests, under a name", "oozzSS", "staging", [1, 2, 3, 4, 6]],
         ["the original's old manifests, if the restored server saves first", "ooRR", "staging", [1, 2, 4]],
-        ["none of its own old manifests, if the restored server saves first", "ooRP", "prod", [3, 4]],
+        ["the restored server's, if that saves first", "ooRPP", "prod", [1, 2, 3, 5]],
         ["the original's, beside a restored server behind the same tunnel", "ttvv", undefined, [1, 2, 4]],
-        ["only the newest of one cluster, however it was saved", "optpuU", undefined, [6]],
+        ["only the newest of one job, while its nodes are replaced", "ppmmuu", undefined, [6]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
         await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
@@ -99,14 +103,14 @@ describe("prune", () => {
         const store = await fill("pspsPSPS");
         await pruneSnapshots(store, { ...LOCATION, savedBy: "staging" }, 1);
         await pruneSnapshots(store, { ...LOCATION, savedBy: "prod" }, 3);
-        expect(await listDays(store)).toEqual([3, 5, 7, 8]);
+        expect(await listDays(store)).toEqual([1, 2, 3, 4, 5, 7, 8]);
     });
 
     test("does not split a cluster in two, of which one would stay for ever", async () => {
-        const store = await fill("pptpuuu");
+        const store = await fill("pppmuuu");
         await recordDrill(store, 1, "passed");
         await pruneSnapshots(store, LOCATION, 1);
-        expect(await listDays(store)).toEqual([1, 4, 5, 7]);
+        expect(await listDays(store)).toEqual([1, 4, 7]);
         await recordDrill(store, 7, "passed");
         await pruneSnapshots(store, LOCATION, 1);
         expect(await listDays(store)).toEqual([7]);
@@ -119,7 +123,7 @@ describe("prune", () => {
                     .map(({ savedAt }) => savedAt.getUTCDate())
                     .filter((day) => days?.includes(day) ?? true),
             );
-        const histories = fc.array(fc.constantFrom("p", "u", "w", "t"), { minLength: 5, maxLength: 9 });
+        const histories = fc.array(fc.constantFrom("p", "m", "u", "w"), { minLength: 5, maxLength: 9 });
         await fc.assert(
             fc.asyncProperty(histories, async (letters) => {
                 const [whole, store] = [
@@ -134,14 +138,14 @@ describe("prune", () => {
         );
     });
 
-    test("keeps old manifests whose archives it cannot read, says how to delete them, and still restores", async () => {
-        const store = await fill("ooPP");
+    test("keeps old manifests whose archives it cannot read, names them, and still restores", async () => {
+        const store = await fill("oopp");
         const { get } = store;
         store.get = async function* () {
             yield await Promise.reject(new Error("denied"));
         };
-        const { notice } = await pruneSnapshots(store, { ...LOCATION, savedBy: "prod" }, 1);
-        expect(notice).toContain("s3:GetObject");
+        const { notice } = await pruneSnapshots(store, LOCATION, 1);
+        expect(notice).toContain(`${idOf(2)} and ${idOf(1)}`);
         expect(await listDays(store)).toEqual([1, 2, 3, 4]);
         expect((await findSnapshot(store, LOCATION, "latest")).manifest.id).toBe(idOf(4));
         store.get = get;
@@ -150,9 +154,9 @@ describe("prune", () => {
     });
 
     test("does not take a damaged archive for a link between two clusters", async () => {
-        const store = await fill("ookkR");
+        const store = await fill("ookkc");
         store.objects.get(`vault/${idOf(3)}.snap`)?.fill(0);
-        await pruneSnapshots(store, { ...LOCATION, savedBy: "staging" }, 1);
+        await pruneSnapshots(store, LOCATION, 1);
         expect(await listDays(store)).toEqual([1, 2, 3, 5]);
     });
 
@@ -217,7 +221,7 @@ describe("prune", () => {
 });
 
 describe("latest", () => {
-    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "ok"])(
+    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "pu", "ok"])(
         "is refused for a restore after %s",
         async (history) => {
             const store = await fill(history);
@@ -228,7 +232,7 @@ describe("latest", () => {
         },
     );
 
-    test.each(["opt", "Ptp", "puU", "tpu", "ooU"])(
+    test.each(["opt", "Ptp", "pmU", "tmu", "ooU"])(
         "is the one cluster's newest after %s",
         async (history) => {
             expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
