@@ -116,9 +116,7 @@ describe("decodeCertificatePem", () => {
             code: "InvalidInput",
             property: "caPem",
         });
-        for (const line of text
-            .split(/\s+/)
-            .filter((word) => word.length > 20 && !word.startsWith("-----"))) {
+        for (const line of (text.match(/\S{21,}/g) ?? []).filter((word) => !word.startsWith("-----"))) {
             expect(error.message).not.toContain(line);
         }
     });
