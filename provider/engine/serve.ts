@@ -37,7 +37,7 @@ import { stabilizeInputs } from "./stable-inputs";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
 import { fromEngine, toEngine } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
-import { nameProperty, withNaming, type Naming } from "../shared/text/naming";
+import { getNaming, nameProperty, withNaming, type Naming } from "../shared/text/naming";
 
 export type { ReadConfig } from "./resource";
 
@@ -107,8 +107,8 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     let config = givenConfig;
     let client: Client | undefined;
     const now = (): Date => new Date();
-    // Only `check` is told a resource's naming. Other calls know it if all resources of this type agree.
-    const namings = new Set<unknown>();
+    // Only `check` is told a resource's naming. Other calls know what all resources of this type agree on.
+    const namings: (Naming | undefined)[] = [];
     const { log, markRefusal, flush } = createLog(declared, write);
     const context = (): Context<Client> => ({
         get client() {
@@ -132,10 +132,10 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     const wrapHandler =
         <Args extends unknown[], T>(
             handler: (...args: Args) => Promise<T>,
-            findNaming: (...args: Args) => unknown = () => (namings.size === 1 ? [...namings][0] : undefined),
+            findNaming: (...args: Args) => Naming | undefined = () => findCommonNaming(namings),
         ) =>
         (...args: Args) =>
-            withNaming(parseNaming(findNaming(...args)), () => trackInFlight(handler(...args)))
+            withNaming(findNaming(...args), () => trackInFlight(handler(...args)))
                 .catch((error: unknown) => {
                     if (isRefusal(error)) markRefusal();
                     throw maskError(withoutStackTrace(explain(error, config)), declared.secrets);
@@ -154,7 +154,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             return Promise.resolve();
         },
         check: wrapHandler(async (olds: unknown, news: unknown) => {
-            namings.add(readNamingInput(olds, news));
+            namings.push(getNaming());
             const lastInputs = decode(olds ?? {}) as Props;
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
             const listed = (news as Props)[MASKED_VALUES_INPUT];
@@ -326,13 +326,16 @@ function readProgramInputs(news: unknown, declared: Declarations): Props {
     return hints === undefined ? inputs : { ...inputs, [HINTS_INPUT]: fromEngine(hints) };
 }
 
-function readNamingInput(_olds: unknown, news: unknown): unknown {
-    return (news as Props)[NAMING_INPUT];
-}
-
-function parseNaming(input: unknown): Naming | undefined {
+function readNamingInput(_olds: unknown, news: unknown): Naming | undefined {
+    const input = (news as Props)[NAMING_INPUT];
     // The cast is safe: only DynamicResource sets this input.
     return typeof input === "string" ? (JSON.parse(input) as Naming) : undefined;
+}
+
+/** The same part of two ProductionVaults has the same arguments, but other files. */
+function findCommonNaming([first, ...others]: readonly (Naming | undefined)[]): Naming | undefined {
+    if (first === undefined || others.some((other) => other?.part !== first.part)) return undefined;
+    return others.every((other) => other?.vault === first.vault) ? first : { ...first, sources: [] };
 }
 
 /** Makes Pulumi store an object that was created before a later step failed. Pulumi defines the fields' names. */

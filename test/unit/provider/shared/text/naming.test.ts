@@ -1,6 +1,9 @@
 /** The names of a part's arguments, for its own user and for a ProductionVault's. */
 import { expect, test } from "@jest/globals";
-import { mapNamings } from "../../../../../provider/engine/engine-names";
+import { z } from "zod";
+import { mapNamings, NAMING_INPUT } from "../../../../../provider/engine/engine-names";
+import { NOTHING_CHANGED, type ResourceType } from "../../../../../provider/engine/resource";
+import { createProvider } from "../../../../../provider/engine/serve";
 import { storedRecordSchema, upgradeRecord } from "../../../../../provider/shared/access/stored/record";
 import { invalidInput } from "../../../../../provider/shared/errors";
 import { collectFailures } from "../../../../../provider/shared/invalid-args";
@@ -66,3 +69,31 @@ test("a step that release 0.6.0 stored for a ProductionVault's issuer names what
         /`issuer\.generation: 2`.*`issuerRequest`.* replace issuer\.pem,/,
     );
 });
+
+test.each([
+    [[ISSUER], "role.d/issuer.pem: Set `issuer.role`."],
+    [[ISSUER, { ...ISSUER, vault: "second" }], "signed.issuer: Set `issuer.role`."],
+    [[ISSUER, undefined], "signed.issuer: Set `role`."],
+])(
+    "a provider's error has what its resources agree on, and no input keeps it: %#",
+    async (namings, expected) => {
+        const fail = () =>
+            Promise.reject(new Error(`${nameProperty("signed.issuer")}: Set ${nameArgument("role")}.`));
+        const type: ResourceType<object, object, undefined> = {
+            token: "pki:SignedCertificates",
+            schema: z.object({}),
+            check: (inputs) => ({ inputs: inputs as object, failures: [] }),
+            diff: () => NOTHING_CHANGED,
+            create: fail,
+            read: fail,
+            update: fail,
+            delete: fail,
+        };
+        const provider = createProvider(type, () => undefined);
+        for (const naming of namings) {
+            const { inputs } = await provider.check({}, { [NAMING_INPUT]: JSON.stringify(naming) });
+            expect(inputs).toEqual({});
+        }
+        await expect(provider.create({})).rejects.toThrow(expected);
+    },
+);
