@@ -25,7 +25,10 @@ const providersByToken = new Map<string, Promise<ResourceProvider>>();
 /** Creates the provider for a type token. All resources of the type share it, and so share its in-memory data. */
 async function createConfiguredProvider(token: string): Promise<ResourceProvider> {
     // Spell argument names as the program's language does, such as `dns_names` in Python.
-    const typeProvider = provider(token, async (text) => (await loadProjectRecaser()).recaseLogLine(text));
+    const typeProvider = provider(token, async (text) => {
+        const recaser = await loadProjectRecaser();
+        return text.replaceAll(/.+/g, (line) => recaser.recaseLogLine(line));
+    });
     await typeProvider.configure({ config: configuration });
     return typeProvider;
 }

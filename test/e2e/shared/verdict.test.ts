@@ -25,7 +25,7 @@ describe("the verdict on a preview", function () {
         const { stdout, stderr } = await stack.preview({ program, diff });
         const { verdict, complete, changesAccess, changesOutputs } = judgePreview({
             stack: "prod",
-            output: stderr + stdout,
+            output: `${stderr}\n${stdout}`,
         });
         assert.equal(verdict, "passed", stderr + stdout);
         return { complete, changesAccess, changesOutputs };

@@ -148,6 +148,11 @@ describe("a pull request", function () {
         return bodies;
     }
 
+    it("that changes nothing gets no comment and no label, although the job cannot read the account", async () => {
+        assert.deepEqual(await comments(accountProgram(), "success"), []);
+        assert.deepEqual([...github.labels], []);
+    });
+
     it("that locks somebody out gets one comment, with the refusal whole and once", async () => {
         const [comment = "", ...others] = await comments(accountProgram({ rules: {} }), "failure");
         assert.deepEqual(others, []);

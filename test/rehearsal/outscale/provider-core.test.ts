@@ -175,7 +175,7 @@ describe("AccountMfa on the real engine", function () {
             for (const { message } of warnings)
                 assert.match(message, /^No access key and secret key were found.*`pulumi up` will fail\.$/s);
             assert.deepEqual(
-                told.map(({ severity, message }) => [severity, message]),
+                told.flatMap(({ severity, message }) => message.split("\n").map((line) => [severity, line])),
                 [
                     "Who gets in at the account: 2 lose access, 3 gain",
                     "- everybody (0.0.0.0/0), Cockpit's own address",

@@ -185,7 +185,7 @@ test.each([
 ])("an error that quotes HTTP 503, after %j, is %s", async (event, outcome) => {
     duringOperation = ({ onEvent }) => {
         for (const each of [event, { diagnosticEvent: { severity: "error", message: "HTTP 503" } }])
-            onEvent?.({ sequence: 0, timestamp: 0, ...each } as never);
+            onEvent?.({ sequence: 0, timestamp: 0, ...each });
         throw new Error("failed");
     };
     await runFleet("preview", { only: ["a"], retries: 1 });
