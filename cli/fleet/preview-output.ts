@@ -36,10 +36,8 @@ export function parsePreviewOutput(output: string, outcome?: Outcome) {
     const violations = list("violation").map(parseViolation);
     const isRefused = refusals.length > 0 || violations.some(({ level }) => level === "mandatory");
     const deletions = listDeletions(steps);
-    const summary = list("summary")
-        .map(toText)
-        .map((line) => line.trim());
-    const hasMessages = all.some(({ kind }) => kind === "error" || kind === "warning") || marks.length > 0;
+    const summary = list("summary").map((block) => toText(block).trim());
+    const messages = all.filter(({ kind }) => /^(notes|table|warning|error)$/.test(kind));
     const isWhole = hasStart && summary.length > 0 && summary.every((line) => SUMMARY_LINE.test(line));
     const problems = {
         // A preview that says why it failed may lack its start or its end.
@@ -47,16 +45,13 @@ export function parsePreviewOutput(output: string, outcome?: Outcome) {
             !isRefused && errors.length === 0 && (!isWhole || list("error").length > 0),
         "has a table or a warning that is cut, or in an unknown form":
             list("table").some(isCut) ||
-            lacksMessage(
-                progress,
-                all.filter(({ kind }) => kind !== "steps"),
-            ) ||
-            (steps.some(changesGate) && [...list("notes"), ...list("warning")].some(hasStrayRow)),
+            lacksMessage(progress, messages) ||
+            (steps.some(changesGate) && messages.some(hasStrayRow)),
         "does not list everything that it deletes":
             deletions.length < Number(/(\d+) to delete/.exec(summary.join())?.[1] ?? 0),
         // Without them, a failed preview or a gain of access looks like a harmless change.
         "has none of the messages that `--diff` writes to standard error":
-            isDiff && !hasMessages && (outcome !== "success" || steps.some(changesGate)),
+            isDiff && messages.length === 0 && (outcome !== "success" || steps.some(changesGate)),
     };
     const isChange = (block: Block): boolean => block.kind === "output" && /^ {2}[-+~]/.test(toText(block));
     const isSilent = list("notes").length + list("warning").length === 0;
@@ -117,9 +112,11 @@ function lacksMessage(progress: readonly string[], blocks: readonly Block[]): bo
     });
 }
 
-/** `--diff` announces nothing, so there only its rows show a table that has lost its mark. */
-function hasStrayRow({ lines }: Block): boolean {
-    return lines.slice(1).some(hasSign);
+/** `--diff` announces nothing, so only its rows show a table that has lost its mark. A warning may have a list. */
+function hasStrayRow({ kind, lines }: Block): boolean {
+    return kind === "notes"
+        ? lines.some(hasSign)
+        : kind === "warning" && lines.some((line) => line.startsWith("+ "));
 }
 
 /** Checks whether a line of `--diff` begins a change of a gate, or of a resource that stores who has access. */

@@ -133,7 +133,7 @@ describe("the fleet command", function () {
         assert.equal(await run.ended(), 0, run.printed.out);
         assert.match(
             run.printed.out,
-            /\n\na, b:\n {2}Who gets in at the account: .*\n {2}- everybody .*\n {2}\+ operator: .*\n.*\n {2}Hand out .*\n {4}operator .*\n\na, b:\n {2}warning: account: .*192\.0\.2\.7\/24.*\n\npreview: 2 succeeded/,
+            /\n\na, b:\n {2}Who gets in at the account: .*\n {2}- everybody .*\n {2}\+ operator: .*\n.*\n\na, b:\n {2}Hand out .*\n {4}operator .*\n\na, b:\n {2}warning: account: .*192\.0\.2\.7\/24.*\n\npreview: 2 succeeded/,
         );
     });
 

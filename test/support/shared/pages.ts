@@ -97,9 +97,13 @@ export function runSource(source: string, exported: object): object {
     return loaded.exports;
 }
 
-/** Ignores colours, and how lines are indented and wrapped. `…` stands for what a text leaves out. */
+/** Ignores colours, marks, and how lines are indented and wrapped. `…` stands for what a text leaves out. */
 export function assertSays(printed: string, ...texts: readonly string[]): void {
-    const squeeze = (text: string) => stripVTControlCharacters(text).replaceAll(/\s+/g, " ").trim();
+    const squeeze = (text: string) =>
+        stripVTControlCharacters(text)
+            .replaceAll(/\[portcullis [\w =]+\]/g, "")
+            .replaceAll(/\s+/g, " ")
+            .trim();
     for (const text of texts) {
         let rest = squeeze(printed);
         for (const part of text.split("…").map(squeeze)) {

@@ -142,6 +142,11 @@ describe.each([
     });
 });
 
+test("with --diff, a list in a warning is not taken for rows", () => {
+    const output = DIFF.replace("  This is the second.", "- an item");
+    expect(judgePreview({ stack: "prod", output }).verdict).toBe("passed");
+});
+
 test("with --diff, the tables are found if standard error comes before or after standard output", () => {
     const stdout = read("diff-stdout");
     const messages = /^\[portcullis lines.*\nWho gets in at AWS(.*\n){4}/m.exec(DIFF)?.[0] ?? "";
