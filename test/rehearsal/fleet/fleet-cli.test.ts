@@ -25,8 +25,9 @@ module.exports = async () => {
     if (config.getBoolean("endless")) await new Promise(() => undefined);
     if (config.getBoolean("gates")) {
         const authority = { keyAlgorithm: "EC-P256" };
-        const backupIpRanges = [config.get("backup") ?? office];
-        new AccountMfa("account", { authority, clients: { operator: authority }, backupIpRanges });
+        const backupIpRanges = [office];
+        const account = new AccountMfa("account", { authority, clients: { operator: authority }, backupIpRanges });
+        await pulumi.log.warn("Check the office.", account);
         return;
     }
     const protect = watch === undefined ? [] : [{ name: "watch", sourceIp: watch }];
@@ -128,12 +129,12 @@ describe("the fleet command", function () {
     });
 
     it("shows who would get in, and the warnings, once for the accounts that are alike", async () => {
-        const config = { gates: "true", backup: "192.0.2.7/24" };
+        const config = { gates: "true" };
         const run = start("preview", write(config, config));
         assert.equal(await run.ended(), 0, run.printed.out);
         assert.match(
             run.printed.out,
-            /\n\na, b:\n {2}Who gets in at the account: .*\n {2}- everybody .*\n {2}\+ operator: .*\n.*\n\na, b:\n {2}Hand out .*\n {4}operator .*\n\na, b:\n {2}warning: account: .*192\.0\.2\.7\/24.*\n\npreview: 2 succeeded/,
+            /\n\na, b:\n {2}Who gets in at the account: .*\n {2}- everybody .*\n {2}\+ operator: .*\n.*\n\na, b:\n {2}Hand out .*\n {4}operator .*\n\na, b:\n {2}warning: account: Check the office\.\n\npreview: 2 succeeded/,
         );
     });
 
