@@ -2,8 +2,8 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { listClauses } from "../../provider/shared/iam-statements";
-import type { ReadChild, Row } from "../shared/access/gains";
-import { BOUNDARY_GAIN, readText, type ReadSetting } from "../shared/access/unchecked-arguments";
+import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
+import type { ReadValue } from "../shared/access/setting-values";
 import { valueIfKnown } from "../shared/arguments/plain-values";
 import type { PolicyDocument } from "../shared/iam-policies";
 
@@ -13,7 +13,7 @@ export interface WorkloadRole {
 }
 
 /** Names each service account of a trust policy, with its cluster. */
-const readAccounts: ReadSetting = (policy) => ({
+const readAccounts: ReadValue = (policy) => ({
     value: listClauses(policy).map(({ principal, conditions }) => {
         const parts = conditions.filter(({ key }) => !key.endsWith(":aud"));
         parts.sort((a, b) => a.key.localeCompare(b.key));
@@ -26,12 +26,12 @@ export function compareRole(
     { role, trustPolicy }: WorkloadRole,
     boundary: pulumi.Input<string> | undefined,
     [suffix, argument, may]: readonly [suffix: string, argument: string, may: string],
-): Row[] {
-    const trusted = read(suffix, "assumeRolePolicy") ?? { deployed: {} };
-    const accounts: Row = [argument, trusted, trustPolicy, [readAccounts, { may, isDerived: true }]];
+): Setting[] {
+    const trusted = read(suffix, "assumeRolePolicy") ?? { value: {} };
+    const accounts: Setting = [argument, trusted, trustPolicy, { read: readAccounts, may, isDerived: true }];
     const last = read(suffix, "permissionsBoundary");
-    if ((last?.deployed ?? "") === "") return [accounts];
+    if ((last?.value ?? "") === "") return [accounts];
     // Without the argument, a transformation of the program may still set the boundary.
     const planned = boundary ?? valueIfKnown(role.permissionsBoundary).then((arn) => arn ?? "");
-    return [accounts, ["permissionsBoundary", last, planned, [readText(), BOUNDARY_GAIN]]];
+    return [accounts, ["permissionsBoundary", last, planned, BOUNDARY]];
 }

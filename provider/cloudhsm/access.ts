@@ -7,6 +7,7 @@ import { hideSecretInputs } from "../engine/secret-gates";
 import type { Access, Entry, Gate } from "../shared/access/gate";
 import { reviewAccess, type ReviewRequest } from "../shared/access/review";
 import { toWarnings, type AccessResult } from "../shared/access/result";
+import { compareValues, mergeComparisons } from "../shared/access/settings";
 import { describeGains } from "../shared/access/text";
 import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
 
@@ -86,26 +87,34 @@ export function reviewApprovers(
     return { failures: [], note };
 }
 
+const FEWER = { so: "fewer approvers suffice" };
+const OWN = { may: "approve their own operation" };
+
 function describeEasierApprovals(
     title: string,
     last: z.output<typeof deployedSchema>,
     { approvals, requesterMayApprove = true }: PlannedInputs<QuorumAccessInputs>,
 ): AccessResult {
-    const gains = Object.entries(approvals === UNKNOWN ? {} : approvals).flatMap(([service, count]) => {
-        const lastCount = last.approvals[service] ?? 0;
-        if (typeof count !== "number" || count >= lastCount) return [];
-        return {
-            who: `\`approvals.${service}\``,
-            how: `changes from ${lastCount} to ${count}, so fewer approvers suffice`,
-        };
-    });
-    const wasExcluded = last.requesterMayApprove === false;
-    if (wasExcluded && requesterMayApprove === true)
-        gains.push({ who: "a requester", how: "may approve their own operation (`requesterMayApprove`)" });
-    return describeGains(title, gains, [
-        ...(hasUnknown(approvals) ? ["approvals"] : []),
-        ...(wasExcluded && requesterMayApprove === UNKNOWN ? ["requesterMayApprove"] : []),
+    // Fewer approvals allow more.
+    const readCount = (count: unknown) =>
+        typeof count === "number" ? { value: -count, text: String(count) } : undefined;
+    const counts = Object.entries(approvals === UNKNOWN ? {} : approvals).map(([service, count]) =>
+        compareValues(
+            `approvals.${service}`,
+            FEWER,
+            readCount(last.approvals[service] ?? 0),
+            readCount(count),
+        ),
+    );
+    const requesters =
+        requesterMayApprove === UNKNOWN ? undefined : { value: requesterMayApprove ? ["a requester"] : [] };
+    const { gains, unknown } = mergeComparisons([
+        ...(approvals === UNKNOWN ? [{ unknown: ["approvals"] }] : counts),
+        last.requesterMayApprove === false
+            ? compareValues("requesterMayApprove", OWN, { value: [] }, requesters)
+            : {},
     ]);
+    return describeGains(title, gains, unknown);
 }
 
 function describeGate(title: string, approvers: Planned<readonly Approver[]>): Gate {

@@ -12,7 +12,6 @@ import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/sha
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
-import { readList, type UncheckedArguments } from "../../shared/access/unchecked-arguments";
 
 /** The identity provider in IAM. */
 export type TrustedProvider =
@@ -320,10 +319,6 @@ export function requirePresence(pattern: string): string {
 function sortDistinct(values: readonly string[]): readonly string[] {
     return [...new Set(values)].sort();
 }
-
-export const FEDERATION_UNCHECKED: UncheckedArguments = {
-    "guard.breakGlass": [readList(), { may: "create long-lived keys in spite of the guard" }],
-};
 
 /** People sign in by SAML. With OpenID Connect, a subject may be a pipeline's. */
 export function listSamlRoles({ conditions, groups = [], isAuxiliary }: Entry): readonly string[] {

@@ -13,11 +13,11 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { FEDERATION_UNCHECKED, listSamlRoles } from "./access";
+import { listSamlRoles } from "./access";
 import { listExpiries } from "./expiries";
-import { listRoleAllowances } from "./role";
-import type { Allowance } from "../../shared/access/gains";
-import { readList } from "../../shared/access/unchecked-arguments";
+import { listRoleSettings } from "./role";
+import type { Setting } from "../../shared/access/gains";
+import { readList } from "../../shared/access/setting-values";
 import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption";
 import type { CheckContext } from "./context";
 import { readDeclared, type Declared } from "./declared";
@@ -39,6 +39,13 @@ import { selectTrust, type PartlyKnownTrust } from "./trust";
 const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: false` for this deployment.";
 const SECRET_ISSUER =
     "`oidc.issuer` is secret, but it is part of the provider's ID, which Pulumi does not encrypt. Use a value that need not be secret.";
+
+const BREAK_GLASS = {
+    read: readList(),
+    may: "create long-lived keys in spite of the guard",
+    fix: "keep today's identity in `guard.breakGlass`, add the new one, and deploy. Remove the old one in a later deployment, once the new one has signed in",
+    isLate: true,
+};
 
 interface TrustInputs {
     readonly metadata: pulumi.Input<string>;
@@ -148,7 +155,6 @@ export function declareSignIn(
                 orDeployedPolicies(context, role.name, selectPolicies(role, args)),
             ]),
         ),
-        unchecked: FEDERATION_UNCHECKED,
         listPeople: listSamlRoles,
         peopleFix:
             "keep the role's old name in `formerNames`, and its old session names or source identities beside the new ones, until people have signed in with those. For another `path`, or a first source identity, add a role with another name",
@@ -157,18 +163,9 @@ export function declareSignIn(
             findLostGuard(args, children),
             findLostSessionName(change, children),
         ],
-        listReliances: ({ settings }) => [
-            {
-                argument: "guard.breakGlass",
-                last: args.guard && settings["guard.breakGlass"],
-                planned: args.guard?.breakGlass,
-                read: readList(),
-                fix: "keep today's identity in `guard.breakGlass`, add the new one, and deploy. Remove the old one in a later deployment, once the new one has signed in",
-                isLate: true,
-            },
-        ],
-        listAllowances: (children) => [
-            ...listRoleAllowances([...managed.values()], args.tags, children),
+        listSettings: (_read, { children }) => [
+            args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
+            ...listRoleSettings([...managed.values()], args.tags, children),
             compareGuard(args, children),
         ],
         describe: (values, policies) => ({
@@ -260,15 +257,12 @@ function findLostSessionName(
     };
 }
 
-function compareGuard({ guard }: FederationSettings, children: readonly DeployedChild[]): Allowance {
+function compareGuard({ guard }: FederationSettings, children: readonly DeployedChild[]): Setting {
     const attachments = listGuardAttachments(children);
-    return {
-        argument: "guard.targets",
-        gain: { lifted: "long-lived keys can be created there again" },
-        read: readList(),
-        deployed: attachments.map(({ outputs }) => outputs.targetId),
-        // Without a deployed guard, a target that is not known yet can only take rights away.
-        planned: attachments.length === 0 ? [] : guard?.targets,
-        wasSecret: attachments.some(({ secretNames }) => secretNames?.includes("targetId")),
+    const deployed = {
+        value: attachments.map(({ outputs }) => outputs.targetId),
+        isSecret: attachments.some(({ secretNames }) => secretNames?.includes("targetId")),
     };
+    const lifted = "long-lived keys can be created there again";
+    return ["guard.targets", deployed, guard?.targets, { read: readList(), lifted }];
 }

@@ -16,8 +16,8 @@ import { createRole, mergeTags } from "../../shared/iam-role";
 import { listClauses } from "../../../provider/shared/iam-statements";
 import { MAX_COMBINATIONS } from "./access";
 import { ROLE_TYPE, selectBoundary } from "./rights";
-import type { Allowance } from "../../shared/access/gains";
-import { readLifetime, readList, readText } from "../../shared/access/unchecked-arguments";
+import { createChildReader, type Setting } from "../../shared/access/gains";
+import { readLifetime, readList, readText } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { withoutByteOrderMark } from "../../../provider/shared/json";
@@ -105,67 +105,64 @@ function createInlinePolicies(
     });
 }
 
+const SESSION = { read: readLifetime, so: "sessions last longer" };
+const TAG = { read: readText("none"), lifted: "the role's policies that test this tag may allow more" };
+const PATTERNS = { read: readList(), so: "more sign-ins are accepted" };
+
 /** Compares each role's longest session, and the tags that its deployed inline policies test. */
-export function listRoleAllowances(
+export function listRoleSettings(
     roles: readonly (RoleSettings & Record<"name" | "label", string>)[],
     commonTags: FederationSettings["tags"],
     children: readonly DeployedChild[],
-): Allowance[] {
-    const bySuffix = new Map(
-        children.filter(({ type }) => type === ROLE_TYPE).map((child) => [child.suffix, child]),
-    );
+): Setting[] {
+    const read = createChildReader(children.filter(({ type }) => type === ROLE_TYPE));
     const tested = children.flatMap(({ outputs: { role, policy } }) =>
         Array.from(String(policy).matchAll(/aws:PrincipalTag\/([^"},]+)/gi), ([, key = ""]) => ({
             role,
             key,
         })),
     );
-    return roles.flatMap((args) => {
-        const { name, label, maxSessionDuration, tags } = args;
-        const role = bySuffix.get(name);
-        if (role === undefined) return [];
-        const compareTag = ({ key }: { readonly key: string }): Allowance => ({
-            argument: `roles["${label}"].tags["${key}"]`,
-            gain: { lifted: "the role's policies that test this tag may allow more" },
-            read: readText("none"),
-            deployed: findTag(role.outputs.tags, key),
-            planned: pulumi.output(mergeTags(commonTags ?? {}, tags)).apply((all) => findTag(all, key)),
-            wasSecret: role.secretNames?.includes("tags"),
-        });
-        const session: Allowance = {
-            argument: `roles["${label}"].maxSessionDuration`,
-            gain: { so: "sessions last longer" },
-            read: readLifetime,
-            deployed: role.outputs.maxSessionDuration,
-            planned: maxSessionDuration,
+    return roles.flatMap((args): Setting[] => {
+        const {
+            label,
+            formerNames,
+            maxSessionDuration,
+            tags,
+            sessionNames = ["*"],
+            sourceIdentities = [],
+        } = args;
+        // A new name takes over from the role that has a former one.
+        const name = [args.name, ...formerNames].find((each) => read(each, "name")) ?? args.name;
+        const compareTag = ({ key }: { readonly key: string }): Setting => [
+            `roles["${label}"].tags["${key}"]`,
+            read(name, "tags", (all) => findTag(all, key)),
+            pulumi.output(mergeTags(commonTags ?? {}, tags)).apply((all) => findTag(all, key)),
+            TAG,
+        ];
+        const trust = read(name, "assumeRolePolicy");
+        const conditions = listClauses(trust?.value)[0]?.conditions ?? [];
+        const comparePatterns = (argument: string, key: string, planned: unknown): Setting => {
+            const value = conditions.find((each) => each.key === key)?.values ?? ["*"];
+            return [`roles["${label}"].${argument}`, { ...trust, value }, planned, PATTERNS];
         };
+        // The entries of a role with too many combinations leave these lists out.
+        const hasTooMany =
+            conditions.reduce((product, { values }) => product * values.length, 1) > MAX_COMBINATIONS;
+        const patterns = [
+            comparePatterns("sessionNames", "sts:rolesessionname", sessionNames),
+            comparePatterns("sourceIdentities", "sts:sourceidentity", sourceIdentities),
+        ];
         return [
-            session,
-            ...compareSessionPatterns(args, role),
-            ...tested.filter((each) => each.role === name).map(compareTag),
+            [
+                `roles["${label}"].maxSessionDuration`,
+                read(name, "maxSessionDuration"),
+                maxSessionDuration,
+                SESSION,
+            ],
+            ...(hasTooMany ? patterns : []),
+            ...tested.filter(({ role }) => role === name).map(compareTag),
         ];
     });
-}
-
-/** The entries of a role with too many combinations leave these lists out. */
-function compareSessionPatterns(
-    { label, sessionNames = ["*"], sourceIdentities = [] }: RoleSettings & { readonly label: string },
-    { outputs, secretNames = [] }: DeployedChild,
-): Allowance[] {
-    const conditions = listClauses(outputs.assumeRolePolicy)[0]?.conditions ?? [];
-    if (conditions.reduce((product, { values }) => product * values.length, 1) <= MAX_COMBINATIONS) return [];
-    const compare = (argument: string, key: string, planned: unknown): Allowance => ({
-        argument: `roles["${label}"].${argument}`,
-        gain: { so: "more sign-ins are accepted" },
-        read: readList(),
-        deployed: conditions.find((each) => each.key === key)?.values ?? ["*"],
-        planned,
-        wasSecret: secretNames.includes("assumeRolePolicy"),
-    });
-    return [
-        compare("sessionNames", "sts:rolesessionname", sessionNames),
-        compare("sourceIdentities", "sts:sourceidentity", sourceIdentities),
-    ];
 }
 
 /** IAM ignores the case of a tag's key. */

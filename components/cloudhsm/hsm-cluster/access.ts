@@ -5,7 +5,8 @@ import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/acces
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { SignedCluster } from "./args";
 import { parseAuthorityChain } from "./authority-chain";
-import type { ListAllowances } from "../../shared/access/gains";
+import type { Setting } from "../../shared/access/gains";
+import { readList } from "../../shared/access/setting-values";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 
 /** What precedes a client's label in the name of its rule. */
@@ -87,14 +88,14 @@ function listExpiries(name: string, { cluster, authority }: SignedCluster<Planne
     ];
 }
 
-export function compareKeyStore(isPlanned: boolean): ListAllowances {
-    return (children) => [
-        {
-            argument: "customKeyStore",
-            gain: { may: "use the HSMs as kmsuser" },
-            read: (hasStore) => ({ value: hasStore === true ? ["AWS KMS"] : [] }),
-            deployed: children.some(({ type }) => type.endsWith(":CustomKeyStore")),
-            planned: isPlanned,
-        },
+export function compareKeyStore(children: readonly DeployedChild[], isPlanned: boolean): Setting {
+    const listUsers = (hasStore: boolean): string[] => (hasStore ? ["AWS KMS"] : []);
+    const hasStore = children.some(({ type }) => type.endsWith(":CustomKeyStore"));
+    const deployed = children.length === 0 ? undefined : { value: listUsers(hasStore) };
+    return [
+        "customKeyStore",
+        deployed,
+        listUsers(isPlanned),
+        { read: readList(), may: "use the HSMs as kmsuser" },
     ];
 }

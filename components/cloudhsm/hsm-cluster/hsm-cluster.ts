@@ -75,8 +75,9 @@ export class HsmCluster extends GateComponent {
                 certificate: signed?.cluster ?? "",
                 isValid: inputs.gate(true),
             },
-            unchecked: {},
-            listAllowances: compareKeyStore(stage === "active" && settings.customKeyStore !== undefined),
+            listSettings: (_read, { children }) => [
+                compareKeyStore(children, stage === "active" && settings.customKeyStore !== undefined),
+            ],
             describe: ({ clients, certificate }) =>
                 describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),

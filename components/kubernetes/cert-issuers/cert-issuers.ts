@@ -1,9 +1,8 @@
 /** Defines the CertIssuers component, which installs cert-manager and creates Let's Encrypt and Vault issuers. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CertificateDefaults } from "../api/issuer";
-import { reportGains } from "../../shared/access/gains";
+import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
-import { refuseSwaps } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { isRenderingYaml } from "../../shared/rendering";
 import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";
@@ -73,9 +72,8 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         const { letsEncrypt } = parsed;
         warnAboutIssuers(this, parsed);
         const deployedContext = this.createChildContext(parsed);
-        const swaps = refuseSwaps(deployedContext, parsed.allowLockout, (read) =>
-            listCaBundles(parsed, read),
-        );
+        const caBundles = compareWithChildren(deployedContext, (read) => listCaBundles(parsed, read));
+        const swaps = refuseSwaps(deployedContext, caBundles, parsed.allowLockout);
         const validation = Promise.all([resolvePlanned({ ...parsed, tags: undefined }), swaps]);
         const manager = resolveCertManager(parsed.certManager);
         const rejectUnsafeChanges = async (): Promise<void> => {
@@ -101,7 +99,11 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         };
         this.installation = context.installation;
         const definitions = defineIssuers(context, parsed, given, identity);
-        reportGains(context, compareIssuers(parsed, definitions, identity?.own), swaps);
+        reportGains(
+            context,
+            caBundles,
+            compareWithChildren(context, compareIssuers(parsed, definitions, identity?.own)),
+        );
         const issuers = definitions.map(
             (definition) =>
                 [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,

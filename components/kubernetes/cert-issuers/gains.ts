@@ -1,13 +1,19 @@
 /** Pairs the arguments of CertIssuers that decide who gets which certificates with their deployed values. */
-import { readField, type ListRows, type ReadChild, type Row, type Rule } from "../../shared/access/gains";
+import {
+    CA_BUNDLE,
+    readField,
+    type ListSettings,
+    type ReadChild,
+    type Setting,
+} from "../../shared/access/gains";
 import {
     readDomains,
     readFlag,
     readLifetime,
     readList,
     readText,
-} from "../../shared/access/unchecked-arguments";
-import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
+    type ReadValue,
+} from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isReady, WAIT_ANNOTATIONS } from "../readiness";
 import { compareRole, type WorkloadRole } from "../role-gains";
@@ -17,30 +23,33 @@ import type { IssuerDefinition } from "./issuer";
 import { getAcmeLimits } from "./profiles";
 import type { ParsedIssuersArgs } from "./schema";
 
-const readProfile: Rule[0] = (profile = "classic") =>
+const readProfile: ReadValue = (profile = "classic") =>
     readLifetime(getAcmeLimits({ zones: [], profile: String(profile) }, undefined).leafLifetime);
-const readFollows: Rule[0] = (strategy) => readFlag(strategy === "Follow");
-const readAmbient: Rule[0] = (values) => readFlag(isObject(values) && setsAmbientFlag(values));
+const readFollows: ReadValue = (strategy) => readFlag(strategy === "Follow");
+const readAmbient: ReadValue = (values) => readFlag(isObject(values) && setsAmbientFlag(values));
 const nameScope = (namespace: unknown = "*"): string => `namespace ${String(namespace)}`;
 const nameAccount = (account: unknown): string =>
     ["namespace", "name"].map((key) => readField(account, key)).join("/");
 
-const SIGNER: Rule = [readText("none"), { lifted: "the issuer may sign other names, or for longer" }];
-const DNS: Rule = [readText("the controller's own"), { lifted: "cert-manager may write other DNS records" }];
-const AMBIENT: Rule = [readAmbient, { so: "every Issuer may use the controller's rights on AWS" }];
-const TOKENS: Rule = [readList(), { may: "request the tokens of the issuers' service accounts" }];
+const SIGNER = { read: readText("none"), lifted: "the issuer may sign other names, or for longer" };
+const DNS = { read: readText("the controller's own"), lifted: "cert-manager may write other DNS records" };
+const AMBIENT = { read: readAmbient, so: "every Issuer may use the controller's rights on AWS" };
+const TOKENS = { read: readList(), may: "request the tokens of the issuers' service accounts" };
 const DNS_ROLE = ["dns-role", "letsEncrypt.identity", "answer DNS challenges"] as const;
 const SOLVER = "acme.solvers.0";
 
 /** By argument: its path in an issuer's `spec`. */
-const FIELDS: Readonly<Record<string, readonly [path: string, rule: Rule]>> = {
+const FIELDS: Readonly<Record<string, readonly [path: string, effect: Setting[3]]>> = {
     address: ["vault.server", SIGNER],
     path: ["vault.path", SIGNER],
     vaultNamespace: ["vault.namespace", SIGNER],
     servers: ["acme.server", SIGNER],
-    profile: ["acme.profile", [readProfile, { so: "certificates last longer" }]],
-    zones: [`${SOLVER}.selector.dnsZones`, [readDomains, { so: "those names can get certificates" }]],
-    followCnames: [`${SOLVER}.dns01.cnameStrategy`, [readFollows, { so: "every TXT record may be written" }]],
+    profile: ["acme.profile", { read: readProfile, so: "certificates last longer" }],
+    zones: [`${SOLVER}.selector.dnsZones`, { read: readDomains, so: "those names can get certificates" }],
+    followCnames: [
+        `${SOLVER}.dns01.cnameStrategy`,
+        { read: readFollows, so: "every TXT record may be written" },
+    ],
     hostedZoneId: [`${SOLVER}.dns01.route53.hostedZoneID`, DNS],
     identity: [`${SOLVER}.dns01.route53.role`, DNS],
 };
@@ -50,7 +59,7 @@ export function compareIssuers(
     { certManager, permissionsBoundary }: ParsedIssuersArgs,
     issuers: readonly IssuerDefinition[],
     role: WorkloadRole | undefined,
-): ListRows {
+): ListSettings {
     const { namespace, serviceAccount, chart } = resolveCertManager(certManager);
     return (read, children) => {
         const binding = children.find((each) => each.suffix.endsWith("-tokens-binding"));
@@ -66,48 +75,43 @@ export function compareIssuers(
 }
 
 /** An issuer with a `caBundleSecretRef`, whose CAs cannot be read, is not compared. Nor is one whose wait has failed. */
-export function listCaBundles({ vault, letsEncrypt }: ParsedIssuersArgs, readChild: ReadChild): Reliance[] {
+export function listCaBundles({ vault, letsEncrypt }: ParsedIssuersArgs, readChild: ReadChild): Setting[] {
     const read: ReadChild = (name, ...rest) => {
         const [annotations, status] = ["metadata.annotations", "status"].map(
-            (path) => readChild(name, path)?.deployed,
+            (path) => readChild(name, path)?.value,
         );
         const wasAwaited = Object.keys(WAIT_ANNOTATIONS).every((key) => key in Object(annotations));
         return wasAwaited && status !== undefined && !isReady(status) ? undefined : readChild(name, ...rest);
     };
     const decode = (text: unknown) =>
         typeof text === "string" ? Buffer.from(text, "base64").toString() : undefined;
-    const ofVault = Object.entries(vault).flatMap(([name, { caBundle, caBundleSecretRef }]) =>
-        (caBundleSecretRef ?? read(name, "spec.vault.caBundleSecretRef")?.deployed) === undefined
-            ? relyOnAuthorities(
-                  `vault["${name}"].caBundle`,
-                  read(name, "spec.vault.caBundle", decode),
-                  caBundle,
-              )
+    const ofVault = Object.entries(vault).flatMap(([name, { caBundle, caBundleSecretRef }]): Setting[] =>
+        (caBundleSecretRef ?? read(name, "spec.vault.caBundleSecretRef")?.value) === undefined
+            ? [[`vault["${name}"].caBundle`, read(name, "spec.vault.caBundle", decode), caBundle, CA_BUNDLE]]
             : [],
     );
-    const ofAcme = letsEncrypt?.environments.map((environment) =>
-        relyOnAuthorities(
-            "letsEncrypt.caBundle",
-            read(getAcmeIssuerName(environment), "spec.acme.caBundle", decode),
-            letsEncrypt.servers[environment] === undefined ? undefined : letsEncrypt.caBundle,
-        ),
-    );
+    const ofAcme = letsEncrypt?.environments.map((environment): Setting => [
+        "letsEncrypt.caBundle",
+        read(getAcmeIssuerName(environment), "spec.acme.caBundle", decode),
+        letsEncrypt.servers[environment] === undefined ? undefined : letsEncrypt.caBundle,
+        CA_BUNDLE,
+    ]);
     return [...ofVault, ...(ofAcme ?? [])];
 }
 
-function compareIssuer(read: ReadChild, { object }: IssuerDefinition, hasOwnRole: boolean): Row[] {
+function compareIssuer(read: ReadChild, { object }: IssuerDefinition, hasOwnRole: boolean): Setting[] {
     const { name, namespace } = object.metadata;
     const owner = "vault" in object.spec ? `vault["${name}"]` : "letsEncrypt";
-    const scope = read(name, "metadata.namespace", nameScope) ?? { deployed: [] };
+    const scope = read(name, "metadata.namespace", nameScope) ?? { value: [] };
     // The ARN of the component's own role says nothing about its rights.
     const fields = Object.entries(FIELDS).filter(([key]) => key !== "identity" || !hasOwnRole);
     return [
-        [owner, scope, nameScope(namespace), [readList(), { may: `get certificates from "${name}"` }]],
-        ...fields.map(([key, [path, rule]]): Row => [
+        [owner, scope, nameScope(namespace), { read: readList(), may: `get certificates from "${name}"` }],
+        ...fields.map(([key, [path, effect]]): Setting => [
             `${owner}.${key}`,
             read(name, `spec.${path}`),
             readField(object.spec, path),
-            rule,
+            effect,
         ]),
     ];
 }

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { reportGains } from "../../shared/access/gains";
+import { compareWithChildren, reportGains } from "../../shared/access/gains";
 import { isUpserting } from "../../shared/cluster/existing-objects";
 import { checkWhenKnown, createInputGate } from "../../shared/guard";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
@@ -77,7 +77,7 @@ export class GatewayTls extends Component {
         const certificates = declareCertificates(context);
         const gateway = declareGateway(context, certificates);
         const routes = declareRoutes(context, gateway.resource);
-        reportGains(deployed, compareGateway(settings));
+        reportGains(deployed, compareWithChildren(deployed, compareGateway(settings)));
         const afterVerification = createInputGate(
             verifyWithController(context, { gateway, routes, certificates, readChildren }),
         );

@@ -1,13 +1,12 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
-import { reportGains } from "../../shared/access/gains";
-import { refuseSwaps } from "../../shared/access/swaps";
+import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { createInputGate } from "../../shared/guard";
 import { createKubernetesLoader } from "../../shared/kubernetes";
 import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
-import { compareBundle, listBundleReliances } from "./gains";
+import { compareBundle } from "./gains";
 import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
 import { createBundleSchema } from "./schema";
@@ -43,9 +42,8 @@ export class TrustBundle extends Component {
             return parsed.pem;
         });
         const context = this.createChildContext(settings);
-        const swaps = refuseSwaps(context, settings.allowLockout, (read) =>
-            listBundleReliances({ ...settings, roots: pem }, read),
-        );
+        const comparison = compareWithChildren(context, compareBundle({ ...settings, roots: pem }));
+        const swaps = refuseSwaps(context, comparison, settings.allowLockout);
         const gate = createInputGate(Promise.all([rejectBundleRename(context, settings), swaps]));
         const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
             `${name}-bundle`,
@@ -57,7 +55,7 @@ export class TrustBundle extends Component {
             },
             { parent: this },
         );
-        reportGains(context, compareBundle({ ...settings, roots: pem }), swaps);
+        reportGains(context, comparison);
         noteUnverified(context, bundle, { kind: "Bundle", name: configMapName });
         // Unlike the Bundle's metadata, its URN is known in every preview.
         this.configMapName = bundle.urn.apply(() => configMapName);

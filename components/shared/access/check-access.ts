@@ -29,13 +29,12 @@ import { stopIfIncomplete } from "./completion";
 import { findDeployers } from "./deployer";
 import { listFailedChildren, type FailedChild } from "./failed-writes";
 import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
-import { printGains } from "./gains";
+import { reportGains } from "./gains";
 import type { Grants } from "./grants";
 import { examineGrants, listDropped, storeApplied } from "./outcome";
 import { resolvePlanned } from "./planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { RecordContent } from "./stored-access";
-import { readSettings } from "./unchecked-arguments";
 
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
@@ -129,59 +128,48 @@ function decideChange(
     return { ...facts, attempt: planAttempt(stored, [...change.planned], grants), isConfirmed };
 }
 
-/** Waits for the rights and the unchecked arguments, and prints the tables and warnings. */
+/** Waits for the rights and the settings, and prints the tables and warnings. */
 async function reportChange<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    { change, stored, describe, listConfirmable, attempt, isConfirmed }: Decision,
+    { change, stored, describe, settings, openings, attempt, isConfirmed }: Decision,
 ): Promise<RecordContent> {
     const { parent } = context;
     const unwrapped = getUnwrappedSecrets(parent);
-    const [rights, settings] = await Promise.all([
+    const [rights, { swaps, isUndecided }, toRecord] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
-        readSettings(declaration.unchecked, declaration.args, unwrapped),
+        settings.all,
+        settings.toRecord,
     ]);
     const description = describe(rights);
-    const { removals, unknown } = await listConfirmable(description, true);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
     const { results, refusal } = reviewAccess({
         ...change,
         planned,
         unsettled,
-        removals,
-        isPartial: change.isPartial === true || unknown.length > 0,
+        removals: [...(description.removals ?? []), ...swaps, ...openings],
+        isPartial: change.isPartial === true || isUndecided,
         wasConfirmed: isConfirmed,
         ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
-    const changes = settings.flatMap((setting) => {
-        const last = stored.settings[setting.argument];
-        return last && setting.gain ? { ...setting, last } : [];
-    });
     for (const result of results) report(result, parent);
-    await printGains(context, declaration.listAllowances, [...changes, ...unknown]);
+    reportGains(context, settings.all);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
     report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);
-    const known = settings.flatMap(({ argument, setting }) =>
-        setting ? [[argument, setting] as const] : [],
-    );
     const protect = change.protect.filter(
         (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
     );
-    const isKnown = known.length === settings.length && change.hasUnknownItem !== true;
-    const history = canonicalJson({
-        protect,
-        settings: Object.fromEntries(known),
-    } satisfies History);
+    const history = toRecord && canonicalJson({ protect, settings: toRecord } satisfies History);
     return {
         access: description.access,
         secretAccess: description.secretAccess,
         secretRevision,
         attempt: attempt.number,
-        history: isKnown ? history : undefined,
+        history: change.hasUnknownItem === true ? undefined : history,
     };
 }

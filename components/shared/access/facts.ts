@@ -8,19 +8,22 @@ import { markSecretEntries, type Access, type Gate } from "../../../provider/sha
 import type { Warning } from "../../../provider/shared/access/result";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { ReviewRequest } from "../../../provider/shared/access/review";
-import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
 import type { LockoutArgs } from "./args";
 import type { AccessAttempt, Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
-import type { ListAllowances } from "./gains";
+import {
+    compareSettings,
+    createChildReader,
+    type Comparisons,
+    type ListSettings,
+    type ReadChild,
+} from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
-import { findSwaps, type Reliance, type Swaps } from "./swaps";
-import type { UncheckedArguments } from "./unchecked-arguments";
 
 type Values<Inputs> = PlannedInputs<pulumi.Unwrap<Inputs>>;
 
@@ -38,20 +41,17 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly rights?: Rights;
     /** Tells how Pulumi itself gets in. Default: the component cannot know. */
     readonly deployer?: DeployerLookup;
-    /** The other arguments that can affect who gets in. */
-    readonly unchecked: UncheckedArguments;
+    /** Lists the other arguments that can give more, or that clients rely on. */
+    readonly listSettings: (
+        read: ReadChild,
+        stored: StoredAccess,
+    ) => ReturnType<ListSettings> | Promise<ReturnType<ListSettings>>;
     /** Names those who are protected without an item in `protect`. Default: nobody. */
     readonly listPeople?: ListPeople;
     /** Completes "To fix it:" if some of them are locked out. Default: the gate's own advice. */
     readonly peopleFix?: string;
-    /** Lists the arguments that must keep one of their deployed values. Default: none. */
-    readonly listReliances?: (
-        stored: StoredAccess & Baseline,
-    ) => readonly Reliance[] | Promise<readonly Reliance[]>;
     /** Lists what the change opens to strangers, and the protections that it ends. Default: nothing. */
     readonly listOpenings?: (change: ReviewRequest, children: readonly DeployedChild[]) => readonly Removal[];
-    /** Pairs further arguments that can give more, such as lifetimes, with the deployed children. Default: none. */
-    readonly listAllowances?: ListAllowances;
     /**
      * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
      * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.
@@ -89,8 +89,9 @@ export interface Facts {
     readonly change: ReviewRequest;
     readonly stored: StoredAccess & Baseline;
     readonly describe: (rights: PlannedValues<unknown>) => Description;
-    /** Lists what `allowLockout` must confirm. The grants do not wait for the late reliances that are outputs. */
-    readonly listConfirmable: (description: Description, withLate: boolean) => Promise<Swaps>;
+    readonly settings: Comparisons;
+    /** What the change opens to strangers, and the protections that it ends. */
+    readonly openings: readonly Removal[];
     /** Whether the deployment will have the same inputs as this run. */
     readonly isKnown: boolean;
 }
@@ -160,17 +161,14 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
-        const listConfirmable: Facts["listConfirmable"] = async ({ removals = [] }, withLate) => {
-            const reliances = ((await declaration.listReliances?.(baseline)) ?? []).filter(
-                ({ isLate = false, planned: value }) => withLate || !isLate || isPlain(value),
-            );
-            const swaps = await findSwaps(reliances, context.parent);
-            const openings = declaration.listOpenings?.(change, children) ?? [];
-            return { ...swaps, removals: [...removals, ...swaps.removals, ...openings] };
-        };
+        const list = await declaration.listSettings(createChildReader(children), stored);
+        const settings = compareSettings(list, context.parent, stored.settings);
+        const openings = declaration.listOpenings?.(change, children) ?? [];
+        const { swaps } = await settings.early;
         return {
-            change: { ...change, removals: (await listConfirmable(description, false)).removals },
-            listConfirmable,
+            change: { ...change, removals: [...(description.removals ?? []), ...swaps, ...openings] },
+            settings,
+            openings,
             stored: baseline,
             describe,
             isKnown: !isPreview || !hasUnknown(inputs),

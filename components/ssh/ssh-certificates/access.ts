@@ -17,14 +17,8 @@ import {
 } from "../access";
 import type { CertificatesConfig } from "./config";
 import { listNetworks } from "./networks";
-import {
-    BOUNDARY_GAIN,
-    readDuration,
-    readList,
-    readText,
-    type UncheckedArguments,
-} from "../../shared/access/unchecked-arguments";
-import type { Setting } from "../../../provider/shared/access/unchecked";
+import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gains";
+import { readLifetime, readList, readText } from "../../shared/access/setting-values";
 
 /** The certificates that one authority issues. */
 interface Issuance {
@@ -162,14 +156,32 @@ function readVaultRole({ suffix, outputs }: DeployedChild): readonly Issuance[] 
     ];
 }
 
-export const CERTIFICATES_UNCHECKED: UncheckedArguments = {
-    validity: [readDuration(), { so: "certificates last longer" }],
-    extensions: [readList(), { so: "sessions may do more" }],
-    command: [readCommand, { lifted: "sessions run another command" }],
-    permissionsBoundary: [readText(), BOUNDARY_GAIN],
-};
+const VALIDITY = { read: readLifetime, so: "certificates last longer" };
+const EXTENSIONS = { read: readList(), so: "sessions may do more" };
+const COMMAND = { read: readText(), lifted: "sessions run another command" };
 
-/** Without a forced command, every command is allowed. The entries show when one comes or goes. */
-function readCommand(command: unknown): Setting | undefined {
-    return typeof command === "string" ? { value: command } : undefined;
+/** All of Vault's roles have the same rules, so a new authority's is compared with a deployed one. */
+export function listSigningSettings(
+    read: ReadChild,
+    children: readonly DeployedChild[],
+    { rules }: CertificatesConfig,
+    boundary: unknown,
+): (Setting | false)[] {
+    const role = children.find((child) => readVaultRole(child).length > 0)?.suffix;
+    const readRule = (ofSigner: string, ofRole: string, convert?: (part: unknown) => unknown) =>
+        read("signer-function", `environment.variables.${SETTINGS_VARIABLE}.${ofSigner}`) ??
+        (role === undefined ? undefined : read(role, ofRole, convert));
+    const extensions = readRule("extensions", "allowedExtensions", (text) => String(text).split(","));
+    return [
+        ["validity", readRule("validitySeconds", "maxTtl"), rules.validitySeconds, VALIDITY],
+        ["extensions", extensions, rules.extensions, EXTENSIONS],
+        // The entries show when a forced command comes or goes.
+        rules.command !== undefined && [
+            "command",
+            readRule("command", "defaultCriticalOptions.force-command"),
+            rules.command,
+            COMMAND,
+        ],
+        ["permissionsBoundary", "recorded", boundary, BOUNDARY],
+    ];
 }

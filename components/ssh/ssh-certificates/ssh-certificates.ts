@@ -10,7 +10,7 @@ import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
-import { CERTIFICATES_UNCHECKED, describeAccess, readDeployedGates } from "./access";
+import { describeAccess, listSigningSettings, readDeployedGates } from "./access";
 import type { SshCertificatesArgs } from "./args";
 import { aws } from "./aws";
 import { findExtensionWarnings } from "./extension-warnings";
@@ -99,7 +99,8 @@ export class SshCertificates extends GateComponent {
                 sourceAddresses,
                 tag: workerTag,
             },
-            unchecked: CERTIFICATES_UNCHECKED,
+            listSettings: (read, { children }) =>
+                listSigningSettings(read, children, config, parsed.permissionsBoundary),
             describe: (planned) => describeAccess(name, config, planned),
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),
         });

@@ -3,18 +3,13 @@ import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { EXPIRED_SSH_STEP } from "../../../provider/shared/access/stored/record";
 import { joinNames } from "../../../provider/shared/text/join-names";
-import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
+import { SETTINGS_VARIABLE, type WorkerTag } from "../../../workloads/ssh/rotation/settings";
 import { buildLoginEntry, describeRoleGate, TAG_FIX, UNCHECKED_ON_WORKERS, type Roles } from "../access";
 import { listPermissions, parseKeyOptions } from "./key-options";
-import { readField, type ListAllowances } from "../../shared/access/gains";
+import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gains";
+import { readLifetime, type ReadValue } from "../../shared/access/setting-values";
+import type { RotationConfig } from "./config";
 import { parseRotationSchedule } from "./schedule";
-import {
-    BOUNDARY_GAIN,
-    readDuration,
-    readText,
-    type UncheckedArguments,
-} from "../../shared/access/unchecked-arguments";
-import type { Setting } from "../../../provider/shared/access/unchecked";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
 export interface Installation {
@@ -112,35 +107,26 @@ export function buildEntries({ user, tag, keyOptions, isSecret = false }: Instal
     });
 }
 
-export const ROTATION_UNCHECKED: UncheckedArguments = {
-    keyOptions: [readPermissions, { so: "sessions may do more" }],
-    overlap: [readDuration("1d"), { so: "a replaced key works longer" }],
-    permissionsBoundary: [readText(), BOUNDARY_GAIN],
-};
-
 /** The entries have the other options: where the key works from, until when, and whether it has a forced command. */
-function readPermissions(keyOptions: unknown): Setting {
-    return { value: listPermissions(String(keyOptions)) };
-}
+const readPermissions: ReadValue = (keyOptions) => ({ value: listPermissions(String(keyOptions)) });
 
-export function compareSchedules(planned: string): ListAllowances {
-    return (children) => {
-        const rules = children.find(({ suffix, outputs }) => suffix === "rotation" && outputs.rotationRules)
-            ?.outputs.rotationRules;
-        const deployed = readField(rules, "scheduleExpression");
-        return [
-            {
-                argument: "schedule",
-                gain: { so: "a key is in use longer" },
-                read: readSchedule,
-                deployed,
-                planned,
-            },
-        ];
-    };
-}
-
-function readSchedule(text: unknown): Setting | undefined {
+const readSchedule: ReadValue = (text) => {
     const schedule = typeof text === "string" ? parseRotationSchedule(text) : undefined;
     return schedule && { value: schedule.longest, text: String(text) };
+};
+
+export function listRotationSettings(read: ReadChild, config: RotationConfig): Setting[] {
+    const overlap = read("function", `environment.variables.${SETTINGS_VARIABLE}.overlapSeconds`);
+    const schedule = read("rotation", "rotationRules.scheduleExpression");
+    return [
+        ["keyOptions", "recorded", config.keyOptions, { read: readPermissions, so: "sessions may do more" }],
+        [
+            "overlap",
+            overlap,
+            config.overlapSeconds,
+            { read: readLifetime, so: "a replaced key works longer" },
+        ],
+        ["permissionsBoundary", "recorded", config.permissionsBoundary, BOUNDARY],
+        ["schedule", schedule, config.schedule, { read: readSchedule, so: "a key is in use longer" }],
+    ];
 }

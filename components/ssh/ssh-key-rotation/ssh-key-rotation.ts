@@ -9,7 +9,7 @@ import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
-import { ROTATION_UNCHECKED, compareSchedules, describeAccess } from "./access";
+import { describeAccess, listRotationSettings } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";
 import { aws } from "./aws";
@@ -81,8 +81,7 @@ export class SshKeyRotation extends GateComponent {
                 keyOptions,
                 tag,
             },
-            unchecked: ROTATION_UNCHECKED,
-            listAllowances: compareSchedules(config.schedule),
+            listSettings: (read) => listRotationSettings(read, config),
             describe: (planned) => describeAccess(name, config.user, planned),
             readDeployed: ({ recorded, children, planned }) =>
                 reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),

@@ -1,5 +1,4 @@
 /** Describes VaultAccess's two gates: the people who sign in by OpenID Connect, and the workloads that do by JWT. */
-import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import {
@@ -10,7 +9,6 @@ import {
     type Phrase,
 } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
-import { tryParseJson } from "../../../provider/shared/json";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
 import { nameArgument, nameProperty } from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
@@ -23,25 +21,7 @@ import {
     type PlannedSettings,
 } from "./planned";
 import { parseSigningKeys } from "./public-keys";
-import { createChildReader, type Allowance } from "../../shared/access/gains";
-import type { StoredAccess } from "../../shared/access/stored-access";
-import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
-import type { DeployedChild } from "../../shared/state/find-deployment";
-import {
-    type AccessSettings,
-    PEOPLE_ROLE,
-    type PeopleSettings,
-    listScopes,
-    normalizePolicies,
-} from "./settings";
-import {
-    readAuthorities,
-    readLifetime,
-    readSecret,
-    readText,
-    type ReadSetting,
-    type UncheckedArguments,
-} from "../../shared/access/unchecked-arguments";
+import { type AccessSettings, type PeopleSettings, listScopes, normalizePolicies } from "./settings";
 
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
@@ -213,14 +193,6 @@ function listUnknown(property: string, values: Readonly<Record<string, unknown>>
     );
 }
 
-const ISSUER_GAIN = { so: "Vault takes the issuer's keys from a server with another CA" };
-
-export const SIGN_IN_UNCHECKED: UncheckedArguments = {
-    "oidc.clientSecret": [readSecret],
-    "oidc.caBundle": [readAuthorities, ISSUER_GAIN],
-    "workloads.*.caBundle": [readAuthorities, ISSUER_GAIN],
-};
-
 export function findLostMfa({ people }: AccessSettings, deployed: readonly Gate[]): Removal {
     // `alignPeople` only adds an `mfa` that the program has.
     const hadMfa = deployed.some(({ entries }) => entries.some(({ conditions }) => conditions.mfa));
@@ -236,92 +208,4 @@ export function findLostMfa({ people }: AccessSettings, deployed: readonly Gate[
 
 export function listAdministratorGroups({ who, conditions, hasAllRights }: Entry): readonly string[] {
     return hasAllRights === true && conditions.group !== undefined ? [who] : [];
-}
-
-/** Lists what Vault verifies tokens with. A cluster is found by its mount, because its label may change. */
-export function listIssuerReliances(
-    { people, clusters }: AccessSettings,
-    clientSecret: unknown,
-    stored: StoredAccess,
-): Reliance[] {
-    const readChild = createChildReader(stored.children);
-    const ofClusters = clusters.flatMap(({ label, mount, issuer, caBundle, publicKeys }): Reliance[] => {
-        const { deployed, wasSecret } = readChild(`config-${mount}`, "dataJson") ?? {};
-        const config = configSchema.safeParse(tryParseJson(String(deployed))).data;
-        if (config === undefined) return [];
-        const { bound_issuer: lastIssuer, jwt_validation_pubkeys: keys = [] } = config;
-        const rely = (
-            name: string,
-            last: unknown,
-            planned: unknown,
-            read: ReadSetting,
-            fix: string,
-        ): Reliance => {
-            const setting = read(last);
-            const argument = `workloads["${label}"].${name}`;
-            return { argument, last: setting && { ...setting, isSecret: wasSecret }, planned, read, fix };
-        };
-        const authorities =
-            keys.length > 0 ? undefined : { deployed: config.oidc_discovery_ca_pem || undefined, wasSecret };
-        return [
-            rely("issuer", lastIssuer, issuer, readText(), ISSUER_FIX),
-            publicKeys === undefined
-                ? relyOnAuthorities(`workloads["${label}"].caBundle`, authorities, caBundle)
-                : { ...rely("publicKeys", keys, publicKeys, readKeys, KEYS_FIX), hasKeys: true },
-        ];
-    });
-    const ofPeople = [
-        relyOnAuthorities("oidc.caBundle", undefined, people?.caBundle),
-        {
-            argument: "oidc.clientSecret",
-            planned: clientSecret,
-            read: readSecret,
-            fix: SECRET_FIX,
-            hasKeys: true,
-        },
-    ].map((each) => ({ ...each, last: people && stored.settings[each.argument] }));
-    return [...ofPeople, ...ofClusters];
-}
-
-const ISSUER_FIX =
-    "add the new issuer under another label, and deploy. Remove the old one once the workloads have moved";
-const SECRET_FIX =
-    "keep the secret, or confirm the new one once the identity provider has it. Vault does not test it, so sign in afterwards";
-const KEYS_FIX =
-    "keep today's key in `publicKeys`, add the new one, and deploy. Remove the old one once the cluster signs with the new one";
-
-const configSchema = z.object({
-    bound_issuer: z.string(),
-    oidc_discovery_ca_pem: z.string().optional(),
-    jwt_validation_pubkeys: z.array(z.string()).optional(),
-});
-
-const readKeys: ReadSetting = (texts) => ({
-    value: [texts]
-        .flat()
-        .flatMap((text) =>
-            parseSigningKeys(String(text), "publicKeys").map(({ id }) => `the key ${id.slice(0, 8)}`),
-        ),
-});
-
-export function listLifetimes(
-    { people, clusters }: AccessSettings,
-    children: readonly DeployedChild[],
-): Allowance[] {
-    const deployed = new Map(children.map(({ suffix, outputs }) => [suffix, outputs.tokenTtl]));
-    const pair = (path: string, role: string, planned: string): Allowance => ({
-        argument: `${path}.tokenTtl`,
-        gain: { so: "tokens last longer" },
-        read: readLifetime,
-        deployed: deployed.get(`role-${role}`),
-        planned,
-    });
-    return [
-        ...(people ? [pair("oidc", `${people.mount}.${PEOPLE_ROLE}`, people.tokenTtl)] : []),
-        ...clusters.flatMap(({ label, mount, roles }) =>
-            roles.map(({ role, tokenTtl }) =>
-                pair(`workloads["${label}"].roles["${role}"]`, `${mount}.${role}`, tokenTtl),
-            ),
-        ),
-    ];
 }

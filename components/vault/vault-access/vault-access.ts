@@ -12,18 +12,11 @@ import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";
 import { loadVault } from "../vault-pki/vault";
 import { tieToCluster } from "../cluster-contents";
-import {
-    SIGN_IN_UNCHECKED,
-    alignPeople,
-    describeGates,
-    findLostMfa,
-    listAdministratorGroups,
-    listIssuerReliances,
-    listLifetimes,
-} from "./access";
+import { alignPeople, describeGates, findLostMfa, listAdministratorGroups } from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
 import { warnOfFixedKeys } from "./eks";
+import { listSignInSettings } from "./gains";
 import { createPeople, listRedirectUris } from "./people";
 import type { PlannedSettings } from "./planned";
 import { assertMountsKept } from "./renamed-clusters";
@@ -69,11 +62,10 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             args: parsed,
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
-            unchecked: SIGN_IN_UNCHECKED,
             listPeople: listAdministratorGroups,
-            listReliances: (stored) => listIssuerReliances(settings, parsed.oidc?.clientSecret, stored),
+            listSettings: (read, stored) =>
+                listSignInSettings(read, stored, settings, parsed.oidc?.clientSecret, reader.objects),
             listOpenings: (change) => [findLostMfa(settings, change.deployed)],
-            listAllowances: (children) => listLifetimes(settings, children),
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.
                 const planned = inputs.settings as PlannedSettings;

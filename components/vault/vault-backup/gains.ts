@@ -1,8 +1,7 @@
 /** Pairs the arguments of VaultBackup that can let somebody new get at snapshots with their deployed values. */
 import { compareRole, type WorkloadRole } from "../../kubernetes/role-gains";
-import { readField, type ListRows, type ReadChild, type Row, type Rule } from "../../shared/access/gains";
-import { relyOnAuthorities, type Reliance } from "../../shared/access/swaps";
-import { readFlag, readList, readText, type ReadSetting } from "../../shared/access/unchecked-arguments";
+import { CA_BUNDLE, readField, type ListSettings, type Setting } from "../../shared/access/gains";
+import { readFlag, readList, readText, type ReadValue } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { ParsedBackupArgs } from "./schema";
 import type { BackupSettings } from "./settings";
@@ -15,34 +14,35 @@ const RIGHTS = {
     drill: "read snapshots and use the seal key",
 };
 
-const readOrigin: ReadSetting = (url) => ({
+const readOrigin: ReadValue = (url) => ({
     value: URL.canParse(String(url)) ? new URL(String(url)).origin : "AWS",
 });
-const readIsHttp: ReadSetting = (url) => readFlag(String(url).startsWith("http:"));
-const readEgress: ReadSetting = (peers = ["0.0.0.0/0", "::/0"]) => readList()(peers);
-const readDays: ReadSetting = (days = 0) => ({ value: Number(days) });
+const readIsHttp: ReadValue = (url) => readFlag(String(url).startsWith("http:"));
+const readEgress: ReadValue = (peers = ["0.0.0.0/0", "::/0"]) => readList()(peers);
+const readDays: ReadValue = (days = 0) => ({ value: Number(days) });
 const findArn = (data: unknown): unknown => /arn:[^"\\]+/.exec(JSON.stringify(data))?.[0];
 
 const MOVED = { lifted: "other people may get the snapshots" };
 const UNLOCKED = { lifted: "new snapshots can be deleted sooner" };
-const PLACE: Rule = [readText("none"), MOVED];
-const PLAIN_HTTP: Rule = [readIsHttp, { so: "the network can read the job's token and the snapshots" }];
-const SEAL: Rule = [readText(), { lifted: "the drill's role may use another key" }];
-const EGRESS: Rule = [readEgress, { so: "the restored server can connect there" }];
+const PLACE = { read: readText("none"), ...MOVED };
+const PLAIN_HTTP = { read: readIsHttp, so: "the network can read the job's token and the snapshots" };
+const SEAL = { read: readText(), lifted: "the drill's role may use another key" };
+const EGRESS = { read: readEgress, so: "the restored server can connect there" };
 
 /** Without its ConfigMap, a deployed job trusts the public CAs. The store's CAs only add to those. */
-export function listCaBundles({ vault, existingBucket }: ParsedBackupArgs): (read: ReadChild) => Reliance[] {
+export function listCaBundles({ vault, existingBucket }: ParsedBackupArgs): ListSettings {
     return (read) => {
         const readBundle = (suffix: string) =>
             read(suffix, "data", (data) => Object.values(isObject(data) ? data : {})[0]);
         const lastOfVault = readBundle("vault-ca") ?? read("save-job", "kind", () => undefined);
         return [
-            relyOnAuthorities("vault.caBundle", lastOfVault, vault.caBundle),
-            relyOnAuthorities(
+            ["vault.caBundle", lastOfVault, vault.caBundle, CA_BUNDLE],
+            existingBucket && [
                 "existingBucket.caBundle",
-                existingBucket && readBundle("bucket-ca"),
-                existingBucket?.caBundle,
-            ),
+                readBundle("bucket-ca"),
+                existingBucket.caBundle,
+                CA_BUNDLE,
+            ],
         ];
     };
 }
@@ -51,7 +51,7 @@ export function compareBackup(
     { existingBucket, copyTo, drill, podIdentity, vault, permissionsBoundary, ...args }: ParsedBackupArgs,
     { copy }: BackupSettings,
     roles: Readonly<Record<string, WorkloadRole | undefined>>,
-): ListRows {
+): ListSettings {
     const identity = podIdentity ? "podIdentity" : "oidcProviderArn";
     const store = existingBucket ? "existingBucket.endpoint" : "pod.env";
     const endpoint = existingBucket?.endpoint ?? args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
@@ -66,18 +66,23 @@ export function compareBackup(
                 ),
             );
         const readCopy = (name: string) =>
-            readEnv(`PORTCULLIS_SNAPSHOT_TO_${name}`, "copy-job") ?? { deployed: "none" };
+            readEnv(`PORTCULLIS_SNAPSHOT_TO_${name}`, "copy-job") ?? { value: "none" };
         const compareLock = (
             name: string,
             suffix: string,
             { mode, days } = { mode: "none", days: 0 },
-        ): Row[] => [
-            [`${name}.days`, read(suffix, "rule.defaultRetention.days"), days, [readDays, UNLOCKED]],
+        ): Setting[] => [
+            [
+                `${name}.days`,
+                read(suffix, "rule.defaultRetention.days"),
+                days,
+                { read: readDays, ...UNLOCKED },
+            ],
             [
                 `${name}.mode`,
                 mode === "GOVERNANCE" ? read(suffix, "rule.defaultRetention.mode") : undefined,
                 mode,
-                [readText(), UNLOCKED],
+                { read: readText(), ...UNLOCKED },
             ],
         ];
         return [
@@ -87,7 +92,7 @@ export function compareBackup(
                     : [],
             ),
             region !== undefined && ["podIdentity.region", read("save-association", "region"), region, PLACE],
-            [store, readEnv("PORTCULLIS_SNAPSHOT_S3_ENDPOINT"), endpoint, [readOrigin, MOVED]],
+            [store, readEnv("PORTCULLIS_SNAPSHOT_S3_ENDPOINT"), endpoint, { read: readOrigin, ...MOVED }],
             existingBucket && ["bucketName", readEnv("PORTCULLIS_SNAPSHOT_BUCKET"), args.bucketName, PLACE],
             key !== undefined && ["copyTo.bucketName", readCopy("BUCKET"), copy?.bucketName, PLACE],
             key !== undefined && ["copyTo.kmsKeyArn", readCopy("KMS_KEY_ID"), key, PLACE],

@@ -1,10 +1,9 @@
 /** Defines VaultBackup: an S3 bucket for Vault snapshots, and the Kubernetes jobs that save and prune them. */
 import * as pulumi from "@pulumi/pulumi";
-import { reportGains } from "../../shared/access/gains";
+import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
-import { refuseSwaps } from "../../shared/access/swaps";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";
 import { warn } from "../../shared/warn";
@@ -100,7 +99,8 @@ export class VaultBackup extends Component {
             folder,
             inheritNamespace([args.auth, args.drill?.auth]),
         );
-        const swaps = refuseSwaps(context, parsed.allowLockout, listCaBundles(parsed), parsed.adopt);
+        const caBundles = compareWithChildren(context, listCaBundles(parsed));
+        const swaps = refuseSwaps(context, caBundles, parsed.allowLockout, parsed.adopt);
         // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
         const gate = createInputGate(
             Promise.all([resolvePlanned(parsed), swaps])
@@ -121,7 +121,11 @@ export class VaultBackup extends Component {
             workloads.createPruneJob(prerequisites);
         }
         workloads.createAlerts();
-        reportGains(context, compareBackup(parsed, settings, onAws?.roles ?? {}), swaps);
+        reportGains(
+            context,
+            caBundles,
+            compareWithChildren(context, compareBackup(parsed, settings, onAws?.roles ?? {})),
+        );
 
         // Programs rely on the type of the next four ARNs, so they are empty rather than undefined.
         const none = pulumi.output("");

@@ -1,4 +1,5 @@
 /** Describes who can reach a VaultCluster's API through its load balancer, and when its TLS certificates expire. */
+import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type PlannedInputs } from "../../../provider/engine/resource";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
@@ -8,18 +9,16 @@ import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
 import type { DeployerLookup } from "../../shared/access/deployer";
 import { resolvePlanned } from "../../shared/access/planned-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import { BOUNDARY, type Setting } from "../../shared/access/gains";
 import {
-    BOUNDARY_GAIN,
+    parseCertificates,
     readAuthorities,
     readList,
-    readServerNames,
+    readNames,
     readText,
-    type ReadSetting,
-    type UncheckedArguments,
-} from "../../shared/access/unchecked-arguments";
+} from "../../shared/access/setting-values";
 import type { StoredAccess } from "../../shared/access/stored-access";
-import type { Reliance } from "../../shared/access/swaps";
-import type { VaultClusterArgs } from "./args";
+import type { ClusterSettings } from "./schema";
 
 export interface AccessInputs {
     readonly cidrs: readonly string[];
@@ -150,53 +149,78 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
     });
 }
 
-const SEAL_GAIN = { may: "use the seal key, which decrypts the snapshots" };
+export const EGRESS_RULE_PREFIX = "node-https-to-";
+export const METRICS_RULE_PREFIX = "node-metrics-from-";
 
-export const CLUSTER_UNCHECKED: UncheckedArguments = {
-    serverName: [readText()],
-    "tls.authorities": [readAuthorities, { so: "the nodes trust another CA" }],
-    egressCidrs: [
-        readList(),
-        { so: "the nodes reach more networks" },
-        "keep one of today's ranges. Confirm the change once the others reach AWS's services, and the issuers of all who sign in",
-    ],
-    permissionsBoundary: [readText(), BOUNDARY_GAIN],
-    telemetry: [readList(), { may: "reach the nodes' port for metrics" }],
-    sealUsers: [readList(), SEAL_GAIN],
-    "seal.recoveryAccounts": [readList(), SEAL_GAIN],
+const SEAL = { read: readList(), may: "use the seal key, which decrypts the snapshots" };
+const METRICS = { read: readList(), may: "reach the nodes' port for metrics" };
+const EGRESS = {
+    read: readList(),
+    so: "the nodes reach more networks",
+    fix: "keep one of today's ranges. Confirm the change once the others reach AWS's services, and the issuers of all who sign in",
 };
 
-/** Clients only accept a certificate for the name that they use, from a root that they have been given. */
-export function listTlsReliances(
-    { serverName, tls }: Pick<VaultClusterArgs, "serverName" | "tls">,
-    { settings, record }: StoredAccess,
-): Reliance[] {
+export function listClusterSettings(
+    args: ClusterSettings,
+    { children, settings, record, recorded }: StoredAccess,
+): (Setting | undefined)[] {
+    const { serverName, tls } = args;
+    const readPeers = (prefix: string) => {
+        const rules = children.filter(({ suffix }) => suffix.startsWith(prefix));
+        const value = rules.map(({ outputs }) =>
+            [outputs.cidrIpv4, outputs.referencedSecurityGroupId].filter(Boolean),
+        );
+        const isSecret = rules.some(({ secretNames = [] }) => secretNames.length > 0);
+        // Correcting a first deployment that failed is no lock-out.
+        return recorded && children.length > 0 ? { value, isSecret } : undefined;
+    };
     const rootEnd = record?.access.expiries.at(-1)?.at;
+    const hasExpired = rootEnd !== undefined && new Date(rootEnd) <= new Date();
+    const lastRoots = hasExpired ? undefined : settings["tls.authorities"];
+    const lastName = settings.serverName?.value === serverName ? undefined : settings.serverName;
+    const files = pulumi.all([tls.certificate, tls.authorities]);
+    const [certificate, authorities] = [nameArgument("tls.certificate"), nameArgument("tls.authorities")];
+    const keepsRoot = {
+        read: readNames,
+        fix: `keep today's certificate, add the new root to ${authorities}, and deploy. Change ${certificate} in a later deployment, once every client trusts both roots`,
+        hasKeys: true,
+    };
+    const keepsName = {
+        read: readNames,
+        fix: `give ${certificate} both names, and deploy. Drop the old one in a later deployment, once clients use the new one`,
+    };
     return [
-        {
-            argument: "tls.authorities",
-            last:
-                rootEnd !== undefined && new Date(rootEnd) <= new Date()
-                    ? undefined
-                    : settings["tls.authorities"],
-            planned: [tls.certificate, tls.authorities],
-            read: readServerRoot,
-            fix: `keep today's certificate, add the new root to ${nameArgument("tls.authorities")}, and deploy. Change ${nameArgument("tls.certificate")} in a later deployment, once every client trusts both roots`,
-            hasKeys: true,
-        },
-        {
-            argument: "serverName",
-            last: settings.serverName?.value === serverName ? undefined : settings.serverName,
-            planned: tls.certificate,
-            read: readServerNames,
-            fix: `give ${nameArgument("tls.certificate")} both names, and deploy. Drop the old one in a later deployment, once clients use the new one`,
-        },
+        [
+            "tls.authorities",
+            "recorded",
+            tls.authorities,
+            { read: readAuthorities, so: "the nodes trust another CA" },
+        ],
+        ["serverName", "recorded", serverName, { read: readText() }],
+        // Clients only accept a certificate for the name that they use, from a root that they have been given.
+        lastRoots && [
+            "tls.authorities",
+            lastRoots,
+            files.apply((pems) => readServerRoot(...pems)),
+            keepsRoot,
+        ],
+        lastName && ["serverName", lastName, files.apply(([pem]) => listServerNames(pem)), keepsName],
+        ["egressCidrs", readPeers(EGRESS_RULE_PREFIX), args.egressCidrs, EGRESS],
+        ["permissionsBoundary", "recorded", args.permissionsBoundary, BOUNDARY],
+        ["telemetry", readPeers(METRICS_RULE_PREFIX), args.telemetry, METRICS],
+        ["sealUsers", "recorded", args.sealUsers, SEAL],
+        ["seal.recoveryAccounts", "recorded", args.seal?.recoveryAccounts, SEAL],
     ];
 }
 
-const readServerRoot: ReadSetting = (files) => {
-    const [certificate = "", authorities = ""] = [files].flat().map(String);
-    const [, ...issuers] = listChainToRoot(certificate, authorities);
+function readServerRoot(certificate: unknown, authorities: unknown): unknown {
+    const [, ...issuers] = listChainToRoot(String(certificate), String(authorities));
     // `TlsFilesCheck` reports files without a chain.
-    return issuers.length === 0 ? undefined : readAuthorities(issuers.at(-1));
-};
+    return issuers.length === 0 ? undefined : readAuthorities(issuers.at(-1)).value;
+}
+
+function listServerNames(pem: unknown): string[] {
+    return parseCertificates(pem)
+        .flatMap(({ x509 }) => x509.subjectAltName?.toLowerCase().split(", ") ?? [])
+        .map((name) => name.replace(/^dns:/, ""));
+}

@@ -32,7 +32,7 @@ import { sendsAuditLog } from "./audit/schema";
 import { aws } from "./aws";
 import { parseSettings } from "./aws-lookups";
 import type { ClusterContext } from "./context";
-import { EGRESS_RULE_PREFIX } from "./resources/network";
+import { EGRESS_RULE_PREFIX } from "./access";
 import type { ClusterSettings } from "./schema";
 import type { Placement } from "./subnets";
 

@@ -1,10 +1,9 @@
 /** Defines the VaultCluster component: OpenBao or Vault nodes on spot instances, behind an internal load balancer. */
 import * as pulumi from "@pulumi/pulumi";
 import {
-    CLUSTER_UNCHECKED,
     createTunnelLookup,
     describeClusterAccess,
-    listTlsReliances,
+    listClusterSettings,
     readDeployedNetwork,
 } from "./access";
 import { registerClusterUrl } from "../cluster-contents";
@@ -18,7 +17,6 @@ import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/facts";
-import { relyOnSettings } from "../../shared/access/swaps";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
@@ -186,11 +184,7 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
             authorities: pulumi.unsecret(pulumi.output(tls.authorities)),
         },
         deployer: createTunnelLookup(args.upgrades.address),
-        unchecked: CLUSTER_UNCHECKED,
-        listReliances: (stored) => [
-            ...listTlsReliances(args, stored),
-            ...relyOnSettings(CLUSTER_UNCHECKED, args, stored),
-        ],
+        listSettings: (_read, stored) => listClusterSettings(args, stored),
         describe: (inputs) => describeClusterAccess(name, inputs),
         readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };

@@ -3,18 +3,15 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/access/planned-values";
-import { createChildReader } from "../../shared/access/gains";
-import { relyOnAuthorities, relyOnSettings, type Reliance } from "../../shared/access/swaps";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { CA_BUNDLE } from "../../shared/access/gains";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";
 import {
-    PKI_UNCHECKED,
     describeAppRoles,
     describeFoundRoles,
     describeSecretIdExpiry,
     listIssuerExpiries,
-    listLifetimes,
+    listRoleSettings,
     readDeployedAppRoles,
     releaseMovedAppRoles,
 } from "./access";
@@ -57,15 +54,15 @@ export function declareAppRoleAccess(
             found,
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
-        unchecked: PKI_UNCHECKED,
-        listReliances: async (stored) => [
-            ...(issuer && (await hasUntrustedRoot) ? [relyOnRoot(stored.children, issuer)] : []),
+        async listSettings(read, { record }) {
             // Without an issuer, which has an expiry, no client has used the role.
-            ...(issuer && stored.record?.access.expiries.length
-                ? relyOnSettings(PKI_UNCHECKED, args, stored)
-                : []),
-        ],
-        listAllowances: (children) => listLifetimes(settings, children),
+            const isUsed = issuer !== undefined && (record?.access.expiries.length ?? 0) > 0;
+            const lastRoot = (await hasUntrustedRoot) ? read("certificates", "certificates.root") : undefined;
+            return [
+                issuer && ["signed.root", lastRoot, issuer.parents.root, ROOT],
+                ...listRoleSettings(read, settings, { inputs: role, isUsed }, await found),
+            ];
+        },
         describe: (inputs) => {
             const gate = describeAppRoles(name, settings, String(inputs.namespace), { ...inputs, drill });
             const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
@@ -85,13 +82,10 @@ export function declareAppRoleAccess(
 }
 
 /** An issuer has one root, so nothing here can overlap with the old one. */
-function relyOnRoot(children: readonly DeployedChild[], { parents }: ValidatedIssuer): Reliance {
-    const last = createChildReader(children)("certificates", "certificates.root");
-    return {
-        ...relyOnAuthorities("signed.root", last, parents.root),
-        fix: "have every client trust the new root beside today's, and then confirm the change. Clients refuse new leaf certificates until they trust it",
-    };
-}
+const ROOT = {
+    ...CA_BUNDLE,
+    fix: "have every client trust the new root beside today's, and then confirm the change. Clients refuse new leaf certificates until they trust it",
+};
 
 export function listSecretIdExpiries(
     name: string,

@@ -10,22 +10,15 @@ import { isRange } from "../../../provider/shared/ranges";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { listValues } from "../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../ownership/reader";
-import { buildAppRolePath } from "./existing/objects";
+import { buildAppRolePath, buildRolePath } from "./existing/objects";
 import type { VaultPkiArgs } from "./args";
 import { getAppRoleSuffix } from "./auth/app-role";
 import { normalizeBoundCidrs } from "./auth/cidrs";
 import { APP_ROLE_SUCCESSORS, getWorkloadPolicySuffix } from "./auth/workload-roles";
 import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
-import {
-    readDuration,
-    readFlag,
-    readLifetime,
-    readText,
-    type UncheckedArguments,
-} from "../../shared/access/unchecked-arguments";
-import type { Allowance } from "../../shared/access/gains";
-import type { Setting } from "../../../provider/shared/access/unchecked";
+import type { ReadChild, Setting } from "../../shared/access/gains";
+import { readFlag, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
@@ -198,26 +191,48 @@ export function describeSecretIdExpiry(
     };
 }
 
-export const PKI_UNCHECKED: UncheckedArguments = {
+const readDomains: ReadValue = (domains) => ({
+    value: listValues(domains)
+        .map((domain) => `*.${domain.toLowerCase()}`)
+        .sort(),
+});
+/** All types count as one value: which of them clients request is not known. */
+const readKeyTypes: ReadValue = (type = "any") => ({ value: [type === "any" ? "*" : String(type)] });
+
+/** By argument: the field of the PKI role, as the Vault provider names it. */
+const ROLE_FIELDS: Readonly<Record<string, readonly [field: string, effect: Setting[3]]>> = {
     role: [
-        readText(),
-        undefined,
-        "keep today's name. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+        "name",
+        {
+            read: readText(),
+            fix: "keep today's name. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+        },
     ],
     domains: [
-        readDomains,
-        { so: "clients get certificates for more names" },
-        "keep today's name in `domains`, add the new one, and deploy. Remove the old one once no client requests it",
+        "allowedDomains",
+        {
+            read: readDomains,
+            so: "clients get certificates for more names",
+            fix: "keep today's name in `domains`, add the new one, and deploy. Remove the old one once no client requests it",
+        },
     ],
     leafKeyType: [
-        readKeyTypes,
-        undefined,
-        'deploy with `leafKeyType: "any"` until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default',
+        "keyType",
+        {
+            read: readKeyTypes,
+            fix: 'deploy with `leafKeyType: "any"` until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default',
+        },
     ],
-    leafLifetime: [readDuration("90d"), { so: "certificates last longer" }],
-    allowClientAuth: [readFlag, { so: "certificates can sign in as TLS clients" }],
-    allowWildcards: [readFlag, { so: "clients get wildcard certificates" }],
-    allowBareDomains: [readFlag, { so: "clients get certificates for the domains themselves" }],
+    leafLifetime: ["maxTtl", { read: readLifetime, so: "certificates last longer" }],
+    allowClientAuth: ["clientFlag", { read: readFlag, so: "certificates can sign in as TLS clients" }],
+    allowWildcards: [
+        "allowWildcardCertificates",
+        { read: readFlag, so: "clients get wildcard certificates" },
+    ],
+    allowBareDomains: [
+        "allowBareDomains",
+        { read: readFlag, so: "clients get certificates for the domains themselves" },
+    ],
 };
 
 const LIFETIMES = [
@@ -226,30 +241,33 @@ const LIFETIMES = [
     ["wrappingTtl", "-secret-id", "its next secret id can be unwrapped for longer"],
 ] as const;
 
-export function listLifetimes(settings: VaultPkiSettings, children: readonly DeployedChild[]): Allowance[] {
-    return APP_ROLE_PROPERTIES.flatMap((property) =>
-        LIFETIMES.map(([field, end, so]) => ({
-            argument: `${property}.${field}`,
-            gain: { so },
-            read: readLifetime,
-            deployed: children.find(({ suffix }) => suffix === getAppRoleSuffix(property) + end)?.outputs[
-                field
-            ],
-            planned: settings[property]?.[field],
-        })),
-    );
-}
-
-function readDomains(domains: unknown): Setting {
-    return {
-        value: [domains]
-            .flat()
-            .map((domain) => `*.${String(domain).toLowerCase()}`)
-            .sort(),
-    };
-}
-
-/** All types count as one value: which of them clients request is not known. */
-function readKeyTypes(type: unknown = "any"): Setting {
-    return { value: [type === "any" ? "*" : String(type)] };
+/**
+ * @param role the PKI role's inputs, and whether clients can have used it
+ * @param found the objects that the update takes over
+ */
+export function listRoleSettings(
+    read: ReadChild,
+    settings: VaultPkiSettings,
+    role: { readonly inputs: object; readonly isUsed: boolean },
+    found: VaultObjects,
+): Setting[] {
+    const readFound = (path: string, field: string) =>
+        found[path] && { value: found[path][field.replaceAll(/[A-Z]/g, "_$&").toLowerCase()] };
+    const ofRole = Object.entries(ROLE_FIELDS).map(([argument, [field, effect]]): Setting => {
+        const child = read("role", field);
+        const deployed = child ?? readFound(buildRolePath(settings.mount, settings.role), field);
+        // What an adoption takes away is refused as its removal.
+        const fix = child && role.isUsed ? effect.fix : undefined;
+        return [argument, deployed, Reflect.get(role.inputs, field), { ...effect, fix }];
+    });
+    const ofAppRoles = APP_ROLE_PROPERTIES.flatMap((property) => {
+        const appRole = settings[property];
+        if (appRole === undefined) return [];
+        const path = buildAppRolePath(settings.authMount, appRole.name);
+        return LIFETIMES.map(([field, end, so]): Setting => {
+            const deployed = read(getAppRoleSuffix(property) + end, field) ?? readFound(path, field);
+            return [`${property}.${field}`, deployed, appRole[field], { read: readLifetime, so }];
+        });
+    });
+    return [...ofRole, ...ofAppRoles];
 }

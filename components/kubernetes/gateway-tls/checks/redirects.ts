@@ -16,7 +16,7 @@ export function listDeployedPorts(children: readonly DeployedChild[]): readonly 
     const ports = children
         .filter(({ suffix }) => suffix.startsWith("redirect-"))
         .flatMap(({ suffix }) => readChild(suffix, PORT_PATH, (port) => port ?? DEFAULT_HTTPS_PORT) ?? []);
-    return [...new Map(ports.map((port) => [port.deployed, port])).values()];
+    return [...new Map(ports.map((port) => [port.value, port])).values()];
 }
 
 /** Refuses to change a deployed redirect's port by default: only the user knows which port browsers can reach. */
@@ -26,10 +26,10 @@ export function checkRedirectChange(
 ): readonly CheckFailure[] {
     if (getRedirectPort(args) === undefined || getHttpsPort(args) !== undefined) return [];
     return listDeployedPorts(children)
-        .filter(({ deployed }) => deployed !== DEFAULT_HTTPS_PORT)
-        .map(({ deployed }) => ({
+        .filter(({ value }) => value !== DEFAULT_HTTPS_PORT)
+        .map(({ value }) => ({
             property: "redirectHttp.httpsPort",
-            reason: `HTTP is redirected to port ${String(deployed)}, and would go to port ${DEFAULT_HTTPS_PORT}. Browsers remember a redirect. Set httpsPort to the port that they use for all hosts, even if that is ${DEFAULT_HTTPS_PORT}.`,
+            reason: `HTTP is redirected to port ${String(value)}, and would go to port ${DEFAULT_HTTPS_PORT}. Browsers remember a redirect. Set httpsPort to the port that they use for all hosts, even if that is ${DEFAULT_HTTPS_PORT}.`,
         }));
 }
 

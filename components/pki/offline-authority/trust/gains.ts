@@ -2,34 +2,29 @@
 import { LOOPBACK } from "../../../../provider/pki/offline/ip-ranges";
 import { formatSerialNumber, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { listClauses } from "../../../../provider/shared/iam-statements";
-import type { ListRows, Rule } from "../../../shared/access/gains";
-import {
-    readAuthorities,
-    readDomains,
-    readList,
-    readPatterns,
-} from "../../../shared/access/unchecked-arguments";
+import type { ListSettings } from "../../../shared/access/gains";
+import { readAuthorities, readDomains, readList, readPatterns } from "../../../shared/access/setting-values";
 import type { OfflineAuthorityArgs } from "../args";
 import type { DeclaredTrust } from "./declared-trust";
 import type { DeployedTrust } from "./deployed-trust";
 
 const WIDER = { so: "the next intermediate may issue for more" };
-const ROOTS: Rule = [readAuthorities, { may: "issue certificates that clients trust" }];
-const ROOT_KEY: Rule = [readList(), { may: "use the root's key" }];
-const REVOKED: Rule = [readList(), { may: "be accepted again" }];
-const RANGES: Rule = [(ranges = LOOPBACK) => readList()(ranges), WIDER];
-const ENDPOINTS: Rule = [readPatterns(), { so: "more clients can read the CRLs" }];
-const NOBODY = { deployed: [] };
+const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust" };
+const ROOT_KEY = { read: readList(), may: "use the root's key" };
+const REVOKED = { read: readList(), may: "be accepted again" };
+const RANGES = { read: (ranges: unknown = LOOPBACK) => readList()(ranges), ...WIDER };
+const ENDPOINTS = { read: readPatterns(), so: "more clients can read the CRLs" };
+const NOBODY = { value: [] };
 
 export function compareTrust(
     { mode, intermediate, revocation }: OfflineAuthorityArgs,
     declared: DeclaredTrust,
     deployed: DeployedTrust,
-): ListRows {
+): ListSettings {
     const { permittedDnsDomains, permittedIpRanges } = intermediate;
     const pems = deployed.roots.map(({ x509 }) => x509.toString()).join("");
     // The first deployment takes several runs, of which one brings the first root.
-    const roots = pems === "" ? undefined : { deployed: pems };
+    const roots = pems === "" ? undefined : { value: pems };
     return (read) => {
         if (mode === "development")
             return [roots && !read("root", "id") && ["mode", NOBODY, "whoever reads the state", ROOT_KEY]];
@@ -37,7 +32,7 @@ export function compareTrust(
             read("signed", "permittedDnsDomains.intermediate") ??
             read("intermediate-request", "permittedDnsDomains");
         const ranges =
-            domains?.deployed === undefined ? undefined : read("intermediate-request", "permittedIpRanges");
+            domains?.value === undefined ? undefined : read("intermediate-request", "permittedIpRanges");
         const endpoints = read(
             "lists-policy",
             "policy",
@@ -46,7 +41,12 @@ export function compareTrust(
         return [
             ["signed.root", roots, declared.certificates.root ?? "", ROOTS],
             ["trustedRoots", roots, declared.otherRoots, ROOTS],
-            ["intermediate.permittedDnsDomains", domains, permittedDnsDomains, [readDomains, WIDER]],
+            [
+                "intermediate.permittedDnsDomains",
+                domains,
+                permittedDnsDomains,
+                { read: readDomains, ...WIDER },
+            ],
             ["intermediate.permittedIpRanges", ranges, permittedIpRanges, RANGES],
             ["revocation.lists", NOBODY, listUnrevoked(declared, deployed), REVOKED],
             revocation?.bucketName !== undefined && [

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { TrustRecord } from "../../../../provider/pki/classes/trust-record";
 import type { ChainHistory } from "../../../../provider/pki/replaced-chains";
 import type { PublishedList, RecordedTrust } from "../../../../provider/pki/trust-record";
-import { reportGains } from "../../../shared/access/gains";
+import { compareWithChildren, reportGains } from "../../../shared/access/gains";
 import type { DeployedContext } from "../../../shared/labels";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
@@ -32,7 +32,10 @@ export async function publishTrust(
     const { history } = deployed;
     const lists =
         mode === "development" ? [] : await checkTrust(parent, context, trust, deployed, allowOutage);
-    reportGains({ ...context, parent }, compareTrust(args, trust, deployed));
+    reportGains(
+        { ...context, parent },
+        compareWithChildren({ ...context, parent }, compareTrust(args, trust, deployed)),
+    );
     if (revocation === undefined && trust.roots.length === 0) return { lists, history, resources: [] };
     const dependsOn = await guard(() =>
         revocation ? declareListBucket(context, revocation, lists, parent) : [],

@@ -1,7 +1,7 @@
 /** Creates the security groups and rules for VaultCluster's load balancer and nodes. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
-import { CLIENT_RULE_PREFIX } from "../access";
+import { CLIENT_RULE_PREFIX, EGRESS_RULE_PREFIX, METRICS_RULE_PREFIX } from "../access";
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterPlan } from "../plan";
@@ -14,7 +14,6 @@ import { createLabelAliases } from "../../../shared/labels";
 import { nameOutputRanges, namePlainRanges, type RangeList, type RangeRule } from "./range-rules";
 
 const HTTPS_PORT = 443;
-export const EGRESS_RULE_PREFIX = "node-https-to-";
 
 export interface Network {
     readonly balancer: SecurityGroup;
@@ -51,7 +50,7 @@ const CLIENTS: Opening = {
 };
 const SCRAPERS: Opening = {
     property: "telemetry",
-    prefix: "node-metrics-from-",
+    prefix: METRICS_RULE_PREFIX,
     owner: "node",
     direction: "in",
     port: PORTS.telemetry,

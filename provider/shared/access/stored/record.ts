@@ -3,7 +3,7 @@ import { z } from "zod";
 import { canonicalJson } from "../../canonical-json";
 import { tryParseJson } from "../../json";
 import { expirySchema, markSecretEntries, type Access, type Expiry } from "../gate";
-import { settingSchema } from "../unchecked";
+import { settingValueSchema } from "../settings";
 import { storedGateSchema, toStoredGate } from "./gates";
 import { nameArgument, nameOutput } from "../../text/naming";
 
@@ -21,7 +21,8 @@ const accessSchema = z.preprocess(
 const historySchema = z.object({
     /** The items of `protect` that are not secret. */
     protect: z.array(z.string()),
-    settings: z.record(z.string(), settingSchema),
+    /** The values that no child shows, by argument. Releases up to 0.6.0 stored further ones, which nothing reads. */
+    settings: z.record(z.string(), settingValueSchema),
     /** Only releases up to 0.6.0 stored this. */
     previous: z.unknown().optional(),
 });

@@ -87,10 +87,9 @@ function testChanges<Args>(declare: (change: Partial<Args>) => Program, rows: re
         expect(result.said).toMatch(said);
         expect(result.refusal === undefined ? "passes" : "refused").toBe(verdict);
         const upgrade = await run(dropRecord(state), declare(change), { isPreview: true });
-        // Only the record has the unchecked arguments.
-        const unchecked =
-            /\w+: \S+ Who gets in at Ssh\w+ .*?,[ +]+so [a-z +]+?(longer|more|rights|command)\b ?/g;
-        expect(upgrade.said).toBe(result.said.replaceAll(unchecked, "").trim());
+        // Only the record has `keyOptions` and the boundary.
+        const recorded = /\w+: \S+ Who gets in at Ssh\w+ .*?,[ +]+so [a-z +]+?(more|rights)\b ?/g;
+        expect(upgrade.said).toBe(result.said.replaceAll(recorded, "").trim());
         const allowLockout = findToken(result.said);
         if (allowLockout === "") return;
         // `run` also fails if the change would delete or replace a protected child.

@@ -5,7 +5,7 @@ import { getAnchorName } from "../../../../support/shared/components/anchor";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceResponse } from "@pulumi/pulumi/proto/resource_pb";
 import { GateComponent } from "../../../../../components/shared/access/gate-component";
-import { readText } from "../../../../../components/shared/access/unchecked-arguments";
+import { readText } from "../../../../../components/shared/access/setting-values";
 import { startProgram } from "../../../../../sdk/testing/program";
 import { createProviders } from "../../../../../sdk/testing/providers/create-providers";
 import { Run } from "../../../../../sdk/testing/run";
@@ -48,7 +48,9 @@ class Example extends GateComponent {
         void this.startAccessCheck(this.createChildContext(), {
             args,
             inputs: { who },
-            unchecked: { hint: [readText(), { so: "it may be guessed" }] },
+            listSettings: () => [
+                ["hint", "recorded", args.hint, { read: readText(), so: "it may be guessed" }],
+            ],
             describe({ who: name }) {
                 const entries =
                     typeof name === "string"
@@ -356,7 +358,7 @@ test("a preview names each value that it does not know, and plans no attempt fro
         expect(readPrinted()).toContain(text);
 });
 
-test("secrets in `protect` and in an unchecked argument are neither printed nor stored in plain text", async () => {
+test("secrets in `protect` and in a recorded setting are neither printed nor stored in plain text", async () => {
     const hide = (hint: string) =>
         new Example({
             who: pulumi.secret("hush"),

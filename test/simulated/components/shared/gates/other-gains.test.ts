@@ -1,7 +1,7 @@
 /** The gains of the components that are no gates: what stays quiet, and values that are unknown or secret. */
 import { beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { reportGains } from "../../../../../components/shared/access/gains";
+import { compareWithChildren, reportGains } from "../../../../../components/shared/access/gains";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { acme, IRSA, vault } from "../../../../support/kubernetes/issuer-arguments";
 import { certificate, LEAST, one, route } from "../../../../support/kubernetes/gateway-arguments";
@@ -133,7 +133,10 @@ test("a comparison that fails says so", async () => {
     const readChildren = () => Promise.reject(new Error("broken"));
     const { messages } = await preview(() => {
         const parent = new pulumi.ComponentResource("test:index:Thing", "thing");
-        reportGains({ kind: "Thing", name: "thing", parent, readChildren }, () => []);
+        reportGains(
+            { kind: "Thing", name: "thing", parent },
+            compareWithChildren({ parent, readChildren }, () => []),
+        );
     });
     expect(messages.join()).toMatch(/not known yet[^]*comparison failed \(Error: broken\)/);
 });
@@ -142,4 +145,13 @@ test("a new listener that is open to all namespaces is a gain", async () => {
     const open = { name: "b", hostname: "b.priv.example.org", allowedRoutes: "All" };
     const { gains } = await compare("GatewayTls", {}, { listeners: [...LEAST.listeners, open] });
     expect(gains).toContain("so all namespaces may");
+}, 60_000);
+
+test("a renamed listener is compared with the one for its host", async () => {
+    const open = { ...LEAST.listeners[0], allowedRoutes: "All" };
+    const withSecond = (name: string, allowedRoutes?: string) => ({
+        listeners: [open, { name, hostname: "b.priv.example.org", allowedRoutes }],
+    });
+    const { gains } = await compare("GatewayTls", withSecond("b"), withSecond("c", "All"));
+    expect(gains).toContain('`listeners["c"].allowedRoutes`');
 }, 60_000);

@@ -20,6 +20,7 @@ import {
     withWorkloads,
     type Program,
 } from "../../../../unit/components/shared/gates/programs";
+import { RENAMED, rewriteArguments } from "../widening/equivalents";
 import { programs } from "../../../../unit/components/shared/programs";
 
 useGates();
@@ -28,12 +29,14 @@ type Step = () => object;
 /** `between` has both the old and the new. A case without it can only be confirmed. */
 type Case = [title: string, kind: string, before: Step, after: Step, between?: Step];
 
-function declare(kind: string, step: Step, allowLockout?: string): Program {
+function declare(kind: string, step: Step, allowLockout?: string, isRewritten = false): Program {
     const bases: Readonly<Record<string, Step | undefined>> = BASE_ARGS;
     return () => {
         const base = bases[kind]?.() ?? programs(files.tls)[kind]?.[0];
         const { protect: _protect, ...args } = { protect: [], ...base, ...step() };
-        new (classOf(kind))("gate", { ...args, ...(allowLockout !== undefined && { allowLockout }) }, {});
+        const [name, opts] = isRewritten ? RENAMED : ["gate", {}];
+        const given = isRewritten ? rewriteArguments(kind, args) : args;
+        new (classOf(kind))(name, { ...given, ...(allowLockout !== undefined && { allowLockout }) }, opts);
     };
 }
 
@@ -241,11 +244,19 @@ const SWAPS: Case[] = [
 
 describe.each(
     SWAPS.map(([title, kind, before, after, between]) => ({ title, kind, before, after, between })),
-)("a swap of $title in $kind", ({ kind, before, after, between }) => {
-    test("is refused until it is confirmed, or made in two deployments", async () => {
+)("a swap of $title in $kind", ({ title, kind, before, after, between }) => {
+    test("is refused, also beside renames, until it is confirmed, or made in two deployments", async () => {
         const stack = await deploy(declare(kind, before));
         const refusal = await tryChange(stack, declare(kind, after));
         expect(refusal).toEqual({ verdict: "refused", text: expect.stringContaining("would lock out") });
+        // With another label too, nothing ties this group to the old one: one of two leaves, and another joins.
+        const isLeaver = title === "the name of one of two groups of administrators";
+        expect((await tryChange(stack, declare(kind, after, undefined, true))).text).toContain(
+            isLeaver ? "- sre: as administrators" : "would lock out",
+        );
+        expect((await tryChange(stack, declare(kind, before, undefined, true))).text).not.toContain(
+            "would lock out",
+        );
         expect(await tryChange(stack, declare(kind, after, findToken(refusal)))).toEqual({
             verdict: "warned",
             text: expect.stringContaining("A lock-out is confirmed"),

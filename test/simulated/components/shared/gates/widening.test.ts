@@ -8,6 +8,7 @@ import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-k
 import { readPgpName } from "../../../../../provider/vault/initialization/pgp";
 import { expandPaths, listArgumentPaths } from "./argument-paths";
 import { AWS_SWEEPS } from "../widening/aws";
+import { RENAMED, rewriteArguments } from "../widening/equivalents";
 import { KUBERNETES_SWEEPS } from "../widening/kubernetes";
 import { loadOutscaleFiles, OUTSCALE_SWEEPS } from "../widening/outscale";
 import { loadOfflineFiles } from "../widening/offline-files";
@@ -20,6 +21,9 @@ import {
     findToken,
     KINDS,
     OIDC,
+    ROLES,
+    tryChange,
+    withWorkloads,
     tryPullRequest,
     useGates,
     withDeployRole,
@@ -38,16 +42,24 @@ const SWEEPS: Readonly<Record<string, Sweep>> = {
     ...KUBERNETES_SWEEPS,
 };
 
+const toArgs = (changes: Changes): object =>
+    typeof changes === "function" ? (changes as () => object)() : changes;
+
 test("every component and every gate is swept", () => {
     expect(Object.keys(SWEEPS).sort()).toEqual([...new Set([...Object.keys(ARGUMENTS), ...KINDS])].sort());
 });
 
 describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, passes, cannot }) => {
     const toProgram =
-        (changes: Changes, more = {}) =>
+        (changes: Changes, isRewritten = false, more = {}) =>
         () => {
-            const changed = typeof changes === "function" ? (changes as () => object)() : changes;
-            new (classOf(kind))("gate", { ...base(), ...changed, ...more }, {});
+            const args = { ...base(), ...toArgs(changes) };
+            const [name, opts] = isRewritten ? RENAMED : ["gate", {}];
+            new (classOf(kind))(
+                name,
+                { ...(isRewritten ? rewriteArguments(kind, args) : args), ...more },
+                opts,
+            );
         };
 
     test("has each argument accounted for, once", () => {
@@ -59,18 +71,23 @@ describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, pass
     });
 
     for (const [paths, [before, after, shown]] of Object.entries(widens))
-        test(`shows and counts a gain through ${paths}, and none without the change`, async () => {
+        test(`shows and counts a gain through ${paths}, and none without the change, also beside renames`, async () => {
             const stack = await deploy(toProgram(before), options?.());
-            // A change that replaces every way in is a lock-out too, which its author has confirmed.
-            const preview = await stack
-                .preview(toProgram(after))
-                .catch((error: unknown) =>
-                    stack.preview(toProgram(after, { allowLockout: findToken({ text: String(error) }) })),
+            for (const isRewritten of [false, true]) {
+                // A change that replaces every way in is a lock-out too, which its author has confirmed.
+                const preview = await stack.preview(toProgram(after, isRewritten)).catch((error: unknown) =>
+                    stack.preview(
+                        toProgram(after, isRewritten, {
+                            allowLockout: findToken({ text: String(error) }),
+                        }),
+                    ),
                 );
-            const { heading, gains } = commentOn(preview);
-            expect(gains).toContain(shown);
-            expect(heading).toMatch(/\d gains?\b/);
-            expect(commentOn(await stack.preview(toProgram(before))).visible).not.toContain("Who gets in");
+                const { heading, gains } = commentOn(preview);
+                expect(gains).toContain(shown);
+                expect(heading).toMatch(/\d gains?\b/);
+                const unchanged = await stack.preview(toProgram(before, isRewritten));
+                expect(commentOn(unchanged).visible).not.toContain("Who gets in");
+            }
         }, 60_000);
 });
 
@@ -117,6 +134,82 @@ test.each([
             );
         const { text } = await tryPullRequest(withRole({}), withRole(change));
         expect(text).toContain(`+ \`roles["deploy"].${argument}\`: ${row},`);
+    },
+    60_000,
+);
+
+const BOUNDARY = { permissionsBoundary: "arn:aws:iam::123456789012:policy/limit" };
+const TESTS_TAG = {
+    inlinePolicies: {
+        own: {
+            Statement: [
+                { Effect: "Allow", Action: "s3:*", Resource: "arn:aws:s3:::${aws:PrincipalTag/team}" },
+            ],
+        },
+    },
+};
+const alone = (role: object, common = {}) => ({
+    roles: { deploy: { ...ROLES.deploy, ...TESTS_TAG, ...role } },
+    ...common,
+});
+const team = (name: string) => ({ tags: { team: name } });
+
+test.each<[string, object, object, string]>([
+    ["a tag", team("shop"), team("bank"), "from shop to bank"],
+    [
+        "a boundary",
+        BOUNDARY,
+        { permissionsBoundary: `${BOUNDARY.permissionsBoundary}-2` },
+        "no longer limited by",
+    ],
+])(
+    "%s that moves between the component and its role only counts if it changes",
+    async (_title, same, other, row) => {
+        for (const [from, to] of [
+            [(args: object) => alone({}, args), alone],
+            [alone, (args: object) => alone({}, args)],
+        ] as const) {
+            const stack = await deploy(declare("FederatedCredentials", from(same)));
+            expect((await tryChange(stack, declare("FederatedCredentials", to(same)))).text).toBe("");
+            expect(
+                commentOn(await stack.preview(declare("FederatedCredentials", to(other)))).gains,
+            ).toContain(row);
+        }
+    },
+    60_000,
+);
+
+const moved = (more: () => object) => () => withWorkloads({}, { mount: "next", ...more() });
+
+test.each<[string, Kind, Changes, string]>([
+    [
+        "a role's name",
+        "FederatedCredentials",
+        {
+            roles: {
+                plan: ROLES.plan,
+                ship: { ...ROLES.deploy, formerNames: ["deploy"], maxSessionDuration: "12h" },
+            },
+        },
+        "from 1h to 12h",
+    ],
+    [
+        "a cluster's mount",
+        "VaultAccess",
+        moved(() => ({ caBundle: files.root })),
+        "from a server with another CA",
+    ],
+    ["people's mount", "VaultAccess", { oidc: { ...OIDC, mount: "sso", tokenTtl: "12h" } }, "from 1h to 12h"],
+])(
+    "a gain is shown beside a change of %s",
+    async (_title, kind, after, row) => {
+        const stack = await deploy(declare(kind));
+        const first = await tryChange(stack, declare(kind, after));
+        const confirmed = () => ({
+            ...toArgs(after),
+            ...(first.verdict === "refused" && { allowLockout: findToken(first) }),
+        });
+        expect(commentOn(await stack.preview(declare(kind, confirmed))).gains).toContain(row);
     },
     60_000,
 );

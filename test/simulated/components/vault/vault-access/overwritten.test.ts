@@ -58,6 +58,13 @@ test.each<[string, object]>([
     expect(readTables()).not.toContain("Who gets in");
 });
 
+test("a longer lifetime than the adopted role's is a gain", async () => {
+    const vault = serve(PEOPLE, { token_ttl: 600 });
+    const refusal = await preview(program(), vault).then(() => "", String);
+    await preview(program({ allowLockout: /allowLockout: "(.+?)"/.exec(refusal)?.[1] }), vault);
+    expect(readTables()).toContain("`oidc.tokenTtl`: changes from 10m to 1h");
+});
+
 test("an addition needs no confirmation, and is the only gain", async () => {
     await deploy(program({ groups: { ...ACCESS.groups, ops: { policies: ["ops"] } } }), serve(SHOP, {}));
     expect(readTables().match(/\d+ (gains?|loses?)/g)).toEqual(["1 gains"]);

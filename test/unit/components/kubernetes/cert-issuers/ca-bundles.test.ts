@@ -17,7 +17,7 @@ test.each<[string, Record<string, unknown>, boolean]>([
     const child = { urn: "", type: "", suffix: "main", formerName: undefined, outputs };
     // The cast leaves out only arguments that the function does not read.
     const args = { vault: { main: {} } } as unknown as ParsedIssuersArgs;
-    expect(listCaBundles(args, createChildReader([child])).some(({ last }) => last !== undefined)).toBe(
-        isCompared,
-    );
+    expect(
+        listCaBundles(args, createChildReader([child])).some(([, deployed]) => deployed !== undefined),
+    ).toBe(isCompared);
 });

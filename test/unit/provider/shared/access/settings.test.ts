@@ -2,14 +2,18 @@
 import { expect, test } from "@jest/globals";
 import { formatTable } from "../../../../../provider/shared/access/result";
 import { describeGains as toResult } from "../../../../../provider/shared/access/text";
-import { listGains, type Gain, type Setting } from "../../../../../provider/shared/access/unchecked";
+import {
+    compareValues,
+    type Effect,
+    type SettingValue,
+} from "../../../../../provider/shared/access/settings";
 
 const [MAY, SO, LIFTED] = [{ may: "enter" }, { so: "more" }, { lifted: "more" }];
 
-const describeGains = (gain: Gain, last: Setting, setting: Setting) =>
-    listGains({ argument: "a", gain, last, setting }).map(({ who, how }) => `${who}: ${how}`);
+const describeGains = (gain: Effect, last: SettingValue, next: SettingValue) =>
+    (compareValues("a", gain, last, next).gains ?? []).map(({ who, how }) => `${who}: ${how}`);
 
-test.each<[Gain, Setting["value"], Setting["value"], string[]]>([
+test.each<[Effect, SettingValue["value"], SettingValue["value"], string[]]>([
     [SO, 1, 2, ["`a`: changes from 1 to 2, so more"]],
     [SO, 2, 1, []],
     [SO, ["x"], ["y", "z"], ["`a`: adds y and z, so more"]],
@@ -35,10 +39,34 @@ test.each([MAY, SO, LIFTED])("a secret value is not printed, before or after: %j
     expect(String(rows)).not.toContain("hidden");
 });
 
+const FIX = { fix: "keep one" };
+
+test.each<[SettingValue["value"], SettingValue["value"], boolean]>([
+    [["a", "b"], ["c"], true],
+    [["a"], [], true],
+    ["a", "b", true],
+    [["a", "b"], ["b", "c"], false],
+    [["role/ops"], ["role/*"], false],
+    [[], ["a"], false],
+])("from %j to %j is a swap: %s", (before, after, isSwap) => {
+    expect(compareValues("a", FIX, { value: before }, { value: after }).swaps).toHaveLength(Number(isSwap));
+    expect(compareValues("a", SO, { value: before }, { value: after }).swaps).toEqual([]);
+});
+
+test("a swap of a secret name is neither printed nor digested", () => {
+    const { swaps } = compareValues("a", FIX, { value: ["hidden"], isSecret: true }, { value: ["b"] });
+    expect([swaps?.length, JSON.stringify(swaps).includes("hidden")]).toEqual([1, false]);
+});
+
+test("either value can be unknown, which only leaves a swap undecided if clients rely on it", () => {
+    expect(compareValues("a", FIX, undefined, { value: 1 })).toEqual({ unknown: ["a"], isUndecided: true });
+    expect(compareValues("a", SO, { value: 1 }, undefined)).toEqual({ unknown: ["a"], isUndecided: false });
+});
+
 test("the table names every new item, however many there are", () => {
     const value = Array.from({ length: 40 }, (_, index) => `item${index}`);
     for (const gain of [MAY, SO]) {
-        const gains = listGains({ argument: "a", gain, last: { value: [] }, setting: { value } });
+        const { gains = [] } = compareValues("a", gain, { value: [] }, { value });
         expect(formatTable(toResult("x", gains))?.match(/item\d+/g)).toEqual(value);
     }
 });

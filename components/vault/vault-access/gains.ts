@@ -1,0 +1,96 @@
+/** Pairs what Vault verifies tokens with, and how long its own last, with the auth method at the same mount. */
+import { digestValue } from "../../../provider/shared/access/confirmation";
+import { CA_BUNDLE, type ReadChild, type Setting } from "../../shared/access/gains";
+import { readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
+import type { StoredAccess } from "../../shared/access/stored-access";
+import type { VaultObjects } from "../ownership/reader";
+import { PEOPLE_GATE } from "./access";
+import { listDeployedMounts } from "./deployed";
+import { parseSigningKeys } from "./public-keys";
+import { PEOPLE_ROLE, type AccessSettings } from "./settings";
+
+const readKeys: ReadValue = (texts = []) => ({
+    value: [texts]
+        .flat()
+        .flatMap((text) =>
+            parseSigningKeys(String(text), "publicKeys").map(({ id }) => `the key ${id.slice(0, 8)}`),
+        ),
+});
+const readSecret: ReadValue = (value) =>
+    value === undefined ? undefined : { value: digestValue(value), isSecret: true };
+
+const LIFETIME = { read: readLifetime, so: "tokens last longer" };
+const ISSUER = {
+    read: readText(),
+    fix: "add the new issuer under another label, and deploy. Remove the old one once the workloads have moved",
+};
+const KEYS = {
+    read: readKeys,
+    fix: "keep today's key in `publicKeys`, add the new one, and deploy. Remove the old one once the cluster signs with the new one",
+    hasKeys: true,
+};
+const SECRET = {
+    read: readSecret,
+    fix: "keep the secret, or confirm the new one once the identity provider has it. Vault does not test it, so sign in afterwards",
+    hasKeys: true,
+};
+
+/** @param found the objects that the update takes over */
+export function listSignInSettings(
+    read: ReadChild,
+    { children, recorded }: StoredAccess,
+    { people, clusters }: AccessSettings,
+    clientSecret: unknown,
+    found: VaultObjects,
+): (Setting | false)[] {
+    const readFound = (path: string, field: string) =>
+        found[path] && { value: found[path][field] || undefined };
+    const readConfig = (mount: string, field: string) =>
+        read(`config-${mount}`, `dataJson.${field}`, (value) => value || undefined);
+    const planned = [people, ...clusters].map((each) => each?.mount);
+    const going = listDeployedMounts(children).filter((mount) => !planned.includes(mount));
+    /** A method that moves to a new mount is compared with one of its type that goes. */
+    const findFormer = (mount: string, type: string): string =>
+        [mount, ...going].find((each) => read(`auth-${each}`, "type")?.value === type) ?? mount;
+    const compareCa = (owner: string, mount: string, caBundle: unknown, mustStay: boolean): Setting => {
+        const field = "oidc_discovery_ca_pem";
+        const so = "Vault takes the issuer's keys from a server with another CA";
+        const deployed = readConfig(mount, field) ?? readFound(`auth/${mount}/config`, field);
+        return [
+            `${owner}.caBundle`,
+            deployed,
+            caBundle,
+            { ...CA_BUNDLE, so, ...(!mustStay && { fix: undefined }) },
+        ];
+    };
+    const compareTtl = (owner: string, mount: string, role: string, tokenTtl: string): Setting => {
+        const deployed =
+            read(`role-${mount}.${role}`, "tokenTtl") ?? readFound(`auth/${mount}/role/${role}`, "token_ttl");
+        return [`${owner}.tokenTtl`, deployed, tokenTtl, LIFETIME];
+    };
+    const ofClusters = clusters.flatMap(
+        ({ label, mount, issuer, caBundle, publicKeys, roles }): Setting[] => {
+            const [owner, former] = [`workloads["${label}"]`, findFormer(mount, "jwt")];
+            const keys = readConfig(mount, "jwt_validation_pubkeys");
+            return [
+                [`${owner}.issuer`, readConfig(mount, "bound_issuer"), issuer, ISSUER],
+                publicKeys === undefined
+                    ? compareCa(owner, former, caBundle, keys !== undefined && keys.value === undefined)
+                    : [`${owner}.publicKeys`, keys, publicKeys, KEYS],
+                ...roles.map(({ role, tokenTtl }) =>
+                    compareTtl(`${owner}.roles["${role}"]`, former, role, tokenTtl),
+                ),
+            ];
+        },
+    );
+    if (people === undefined) return ofClusters;
+    const former = findFormer(people.mount, "oidc");
+    // Correcting a first deployment that failed is no lock-out.
+    const isUsed = recorded?.some(({ id }) => id === PEOPLE_GATE) === true;
+    return [
+        compareCa("oidc", former, people.caBundle, isUsed),
+        isUsed && ["oidc.clientSecret", readConfig(former, "oidc_client_secret"), clientSecret, SECRET],
+        compareTtl("oidc", former, PEOPLE_ROLE, people.tokenTtl),
+        ...ofClusters,
+    ];
+}

@@ -1,0 +1,49 @@
+/** Which values the comparison of settings reads, waits for, and records. */
+import { expect, test } from "@jest/globals";
+import type * as pulumi from "@pulumi/pulumi";
+import {
+    compareSettings,
+    createChildReader,
+    type Setting,
+} from "../../../../../components/shared/access/gains";
+import { readList } from "../../../../../components/shared/access/setting-values";
+
+const GAIN = { read: readList(), may: "enter" };
+const SWAP = { read: readList(), fix: "keep one" };
+const NEVER = new Promise(() => undefined);
+// The cast is safe: the component is only a key for its secrets.
+const compare = (...list: Setting[]) =>
+    compareSettings(list, {} as pulumi.ComponentResource, { kept: { value: ["ada"] } });
+const readUsers = (dataJson: string) =>
+    createChildReader([
+        { urn: "", type: "", suffix: "config", formerName: undefined, outputs: { dataJson } },
+    ])("config", "dataJson.users");
+
+test("a child's JSON is compared, and is unknown if it cannot be parsed", async () => {
+    const { gains, unknown } = await compare(
+        ["a", readUsers('{"users":["ada"]}'), ["ada", "bob"], GAIN],
+        ["b", readUsers("{"), ["ada"], GAIN],
+    ).all;
+    expect([gains.map(({ who }) => who), unknown]).toEqual([["bob"], ["b"]]);
+});
+
+test("the grants wait neither for a gain, nor for a late output, nor for a new object", async () => {
+    const deployed = { value: ["ada"] };
+    const { swaps } = await compare(
+        ["gain", deployed, NEVER, GAIN],
+        ["late", deployed, NEVER, { ...SWAP, isLate: true }],
+        ["new", undefined, NEVER, SWAP],
+        ["plain", deployed, ["bob"], { ...SWAP, isLate: true }],
+    ).early;
+    expect(swaps.map(({ from }) => from)).toEqual(["`plain`"]);
+});
+
+test("the record gets only what no child shows, also at a first deployment", async () => {
+    const { all, toRecord } = compare(
+        ["kept", "recorded", ["bob"], GAIN],
+        ["first", "recorded", ["cy"], GAIN],
+        ["shown", { value: [] }, [], GAIN],
+    );
+    expect(await toRecord).toEqual({ kept: { value: ["bob"] }, first: { value: ["cy"] } });
+    expect((await all).gains.map(({ who }) => who)).toEqual(["bob"]);
+});
