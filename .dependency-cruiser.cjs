@@ -72,6 +72,22 @@ const neighbours = CAPABILITIES.map((capability) => ({
     },
 }));
 
+/** Within components/shared, each of these imports only those before it. The other files come after `state`. */
+const SHARED_ORDER = ["arguments/", "(output-dependencies|warn|guard)[.]ts", "state/"];
+const sharedOrder = [
+    ...SHARED_ORDER.map((part, index) => ({
+        from: { path: `^components/shared/${part}` },
+        to: {
+            path: "^components/shared/",
+            pathNot: SHARED_ORDER.slice(0, index + 1).map((each) => `^components/shared/${each}`),
+        },
+    })),
+    {
+        from: { path: "^components/shared/", pathNot: "^components/shared/access/" },
+        to: { path: "^components/shared/(access/|component[.]ts)" },
+    },
+].map((rule) => ({ name: "shared-components-import-one-way", severity: "error", ...rule }));
+
 module.exports = {
     forbidden: [
         {
@@ -83,6 +99,7 @@ module.exports = {
         },
         ...below,
         ...neighbours,
+        ...sharedOrder,
         {
             name: "unit-tests-are-no-library",
             comment: "What mocha's tests use too is in test/support, where one looks for it.",

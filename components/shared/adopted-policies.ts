@@ -2,11 +2,12 @@
 import { hasUnknown } from "../../provider/engine/inputs";
 import { reviewAccess } from "../../provider/shared/access/review";
 import { tryParseJson } from "../../provider/shared/json";
-import { resolvePlanned } from "./access/planned-values";
+import { resolvePlanned } from "./arguments/planned-values";
 import { readObject, type FindId } from "./adoption";
 import { isObject } from "./arguments/type-guards";
 import { createAwsLoader } from "./aws";
-import type { Context } from "./component";
+import type { ComponentContext } from "./component-context";
+import type { DeployedContext } from "./labels";
 import { listLostStatements } from "../../provider/shared/iam-statements";
 import { report } from "./warn";
 
@@ -21,7 +22,7 @@ const KEY_CLASSES = new Map<string, () => Parameters<typeof readObject>[0]>([
  * @internal
  */
 export function withPolicyCheck(
-    { name, parent, guard, readChildren }: Omit<Context, "tags">,
+    { name, parent, guard, readChildren }: DeployedContext & Pick<ComponentContext, "parent">,
     findId: FindId,
     allowLockout: string | undefined,
     replacedSid = "",

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { inspectOutput, toDependency } from "../../provider/engine/classes/internals";
 import { ANCHOR_TYPE, mayGoWithoutState } from "../../provider/engine/engine-names";
-import { stopIfIncomplete } from "./access/completion";
+import { stopIfIncomplete } from "./completion";
 import { listDependencies } from "./chain";
 import type { DeployedContext } from "./labels";
 

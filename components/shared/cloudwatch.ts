@@ -3,14 +3,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { createAwsLoader } from "./aws";
 import type { ComponentContext } from "./component-context";
 
-/** The retention periods that CloudWatch Logs offers. */
-export const RETENTION_DAYS: readonly number[] = [
-    1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653,
-];
-
-/** Matches the ARN of a standard SNS topic, and captures its region. */
-export const TOPIC_ARN = /^arn:aws[a-z-]*:sns:([a-z0-9-]+):[0-9]{12}:[\w-]{1,256}$/;
-
 export interface AlarmContext extends Omit<ComponentContext, "protection"> {
     readonly aws: ReturnType<typeof createAwsLoader>;
     readonly topicArn: pulumi.Output<string>;

@@ -7,7 +7,7 @@ import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { attachMark, toLogEntries, type LogEntry } from "../../provider/shared/text/marks";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "./arguments/secret-values";
-import { resolveUrn } from "./state/read-state";
+import { resolveUrn } from "./arguments/plain-values";
 
 type Formatter = (message: string, isTable: boolean) => string;
 

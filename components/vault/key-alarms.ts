@@ -4,7 +4,7 @@ import type { CheckFailure } from "../../provider/engine/resource";
 import { parseKmsKeyId } from "../shared/adoption";
 import { topicArnField } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
-import { TOPIC_ARN } from "../shared/cloudwatch";
+import { TOPIC_ARN } from "../shared/arguments/aws-fields";
 import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/event-rules";
 import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
 import { withMockFallback } from "../shared/mock-fallback";

@@ -5,7 +5,7 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import type { GrantOrder } from "../../shared/access/completion";
+import type { GrantOrder } from "../../shared/completion";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { createLabelAliases } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";

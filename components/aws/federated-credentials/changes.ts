@@ -7,7 +7,7 @@ import { readCondition, type Expiry, type Gate } from "../../../provider/shared/
 import type { ReviewRequest } from "../../../provider/shared/access/review";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../shared/access/stored-access";
 import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";

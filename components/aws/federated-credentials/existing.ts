@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { readCondition, type Gate } from "../../../provider/shared/access/gate";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../shared/access/stored-access";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { mergeTags } from "../../shared/iam-role";

@@ -9,7 +9,7 @@ import type { Guard } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { FederationSettings } from "./schema";
 
 /**

@@ -13,7 +13,7 @@ import {
     type Role,
 } from "../../../provider/shared/access/rights";
 import { tryParseJson } from "../../../provider/shared/json";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";

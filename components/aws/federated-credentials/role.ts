@@ -2,7 +2,7 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
-import { GrantOrder } from "../../shared/access/completion";
+import { GrantOrder } from "../../shared/completion";
 import type { Children } from "../../shared/chain";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { attachManagedPolicies, type PolicyOwner } from "./attachments";

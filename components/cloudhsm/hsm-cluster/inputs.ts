@@ -1,7 +1,7 @@
 /** Holds HsmCluster's inputs back until they have been compared with the stack's state. */
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate, type InputGate } from "../../shared/guard";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CertificateDefaults } from "../api/issuer";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { isRenderingYaml } from "../../shared/rendering";
 import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";

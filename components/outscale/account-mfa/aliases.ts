@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { oncePerRun } from "../../../provider/engine/classes/engine";
 import { parseResourceName } from "../../../provider/engine/exported-state";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import { resolveAliasUrns } from "../../shared/state/last-deployment";
 
 interface DeclaredComponent {

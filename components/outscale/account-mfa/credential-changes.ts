@@ -14,7 +14,7 @@ import { readIssuedCertificates } from "../../../provider/pki/clients/stored-cli
 import { fingerprintKey } from "../../../provider/pki/valid-certificates";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
 import { report } from "../../shared/warn";
 import { listGenerations } from "./authority";

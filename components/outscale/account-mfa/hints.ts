@@ -5,7 +5,7 @@ import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
 import type { DeployedContext } from "../../shared/labels";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import { registerComponent } from "./aliases";
 import { describeDeployed } from "./outputs/deployed-children";
 

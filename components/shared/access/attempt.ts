@@ -15,7 +15,8 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../component-context";
 import { GRANT_TYPES } from "../revocable-grants";
 import type { DeployedChild } from "../state/find-deployment";
-import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
+import { readRegisteredOutputs } from "../state/read-state";
+import { resolveUrn } from "../arguments/plain-values";
 import { getUnwrappedSecrets, markSecretsInEntries } from "../arguments/unwrapped-secrets";
 
 /** Besides plain grants: a role can be assumed, and deleting an invocation takes the SSH keys off the workers. */

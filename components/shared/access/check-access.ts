@@ -1,18 +1,4 @@
-/**
- * Checks a component's change of who gets in (docs/adr/0043, 0052, 0074 and 0083). A run goes through ten steps:
- *
- *  1. The stack's state is read before the component registers, because an update rewrites it.
- *  2. The engine hands the component its last outputs, which identify its children in that state.
- *  3. The component describes its arguments as gates: who gets in, and on which conditions.
- *  4. It describes them once more without the secrets. What is missing then is never printed.
- *  5. Today's gates come from the record, `<name>-access`, and from the service for what is being adopted.
- *  6. `reviewAccess` compares the two, for everybody, for `protect`, and for whoever deploys. It has no I/O.
- *  7. Every grant waits for that verdict. A refusal is a resource that always fails.
- *  8. A change that passes is stored in `<name>-attempt`. It is reviewed again once its policies are known.
- *  9. The record depends on all grants, and only advances if their outputs show the change. If Pulumi skips it, the
- *     run is ended before it deletes anything. A preview also refuses to replace a grant by itself.
- * 10. The change has finished once the record has the attempt's number, and the removed grants are gone.
- */
+/** Checks a component's change of who gets in, by the steps that CONTRIBUTING.md draws (docs/adr/0043, 0052, 0074, 0083). */
 import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
@@ -25,14 +11,14 @@ import type { Context } from "../component";
 import { readLastOutputs } from "../state/read-state";
 import { report, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
-import { stopIfIncomplete } from "./completion";
+import { stopIfIncomplete } from "../completion";
 import { findDeployers } from "./deployer";
 import { listFailedChildren, type FailedChild } from "./failed-writes";
 import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
 import { reportGains } from "./gains";
 import type { Grants } from "./grants";
 import { examineGrants, listDropped, storeApplied } from "./outcome";
-import { resolvePlanned } from "./planned-values";
+import { resolvePlanned } from "../arguments/planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { RecordContent } from "./stored-access";
 

@@ -5,7 +5,7 @@ import { COMPARED_PROPERTIES, type DeclaredGrant } from "../../../provider/share
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { Compared } from "./grants";
-import { resolvePlanned } from "./planned-values";
+import { resolvePlanned } from "../arguments/planned-values";
 
 /** Both are JSON. */
 export interface DeclaredValues {

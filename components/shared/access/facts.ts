@@ -21,7 +21,7 @@ import {
     type ListSettings,
     type ReadChild,
 } from "./gains";
-import { hideDeferred, resolvePlanned, type PlannedValues } from "./planned-values";
+import { hideDeferred, resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
 

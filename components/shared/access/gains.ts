@@ -23,7 +23,7 @@ import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secret
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
 import { report } from "../warn";
-import { resolvePlanned } from "./planned-values";
+import { resolvePlanned } from "../arguments/planned-values";
 import { readText, readValidAuthorities, type ReadValue } from "./setting-values";
 
 /**

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Child } from "../owners/holders";
 import type { DeployedChild } from "../state/find-deployment";
 import { isGrant, type DeclaredGrants } from "./attempt";
-import { resolvePlanned } from "./planned-values";
+import { resolvePlanned } from "../arguments/planned-values";
 
 /** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
 const SETTING_TYPES = [

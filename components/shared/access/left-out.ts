@@ -12,11 +12,11 @@ import {
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
-import { valueIfKnown } from "../arguments/plain-values";
+import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import { isObject } from "../arguments/type-guards";
 import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
-import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
+import { readRegisteredOutputs } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 
 /** For each value that a grant has, the input that led to it. Both are digests. A transform makes the two differ. */

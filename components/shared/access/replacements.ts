@@ -10,12 +10,12 @@ import {
 import { PortcullisError } from "../../../provider/shared/errors";
 import { formatItems } from "../../../provider/shared/access/text";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import { valueIfKnown } from "../arguments/plain-values";
+import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import type { ComponentContext } from "../component-context";
 import type { DeployedContext } from "../labels";
 import { getIdentity } from "../owners/objects";
 import type { DeployedChild } from "../state/find-deployment";
-import { readRegisteredOutputs, resolveUrn } from "../state/read-state";
+import { readRegisteredOutputs } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 
 /** The types whose deletion takes no access away. Of the invocations, only those for the whole lifecycle do. */

@@ -7,7 +7,6 @@ import { inspectOutput } from "../../../provider/engine/classes/internals";
 import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import type { Guard } from "../guard";
 import { findOmitter } from "./no-value";
 import { normalizeValue } from "./normalize-args";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
@@ -35,7 +34,8 @@ interface Owner {
     /** The component's class, such as "VaultCluster". */
     readonly kind: string;
     readonly name: string;
-    readonly guard: Guard;
+    /** Reports a failure that is found after the constructor has returned. */
+    readonly guard: <T>(work: () => T | Promise<T>) => Promise<T>;
 }
 
 /**

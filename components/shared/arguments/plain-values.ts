@@ -20,3 +20,8 @@ export function orUnknown<T>(result: pulumi.OutputInstance<T | undefined>): pulu
     // Pulumi's marker for unknown values has no type of its own.
     return result.apply((value) => value ?? (pulumi.unknown as T));
 }
+
+/** Resolves a URN to a plain string. An Output's dependencies would make a component's children wait for each other. */
+export function resolveUrn(urn: pulumi.Output<string>): Promise<string> {
+    return new Promise((resolve) => void urn.apply(resolve));
+}

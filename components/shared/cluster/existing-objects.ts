@@ -7,7 +7,7 @@ import { getMocks } from "../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { memoize } from "../../../provider/shared/memo";
 import { formatTruncatedList } from "../../../provider/shared/text/shorten";
-import { resolvePlanned } from "../access/planned-values";
+import { resolvePlanned } from "../arguments/planned-values";
 import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";
 import { readLastOutputs } from "../state/read-state";

@@ -11,10 +11,10 @@ import {
 import { readStackState, type DeployedResource } from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import type { Holding } from "../../../provider/engine/stack-export";
-import { valueIfKnown } from "../arguments/plain-values";
+import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import { createAwsLoader } from "../aws";
 import { findDependencies } from "../output-dependencies";
-import { readLastOutputs, resolveUrn } from "../state/read-state";
+import { readLastOutputs } from "../state/read-state";
 import { getIdentity, listKeys, listPolicyKeys } from "./objects";
 
 export type Child = pulumi.ResourceTransformationArgs & { readonly opts: pulumi.CustomResourceOptions };

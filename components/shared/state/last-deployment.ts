@@ -14,7 +14,7 @@ import {
     WITHOUT_STATE,
 } from "../../../provider/engine/engine-names";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { valueIfKnown } from "../arguments/plain-values";
+import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import type { Guard } from "../guard";
 import { warn } from "../warn";
 import {
@@ -24,7 +24,7 @@ import {
     type Identity,
     type ReadChildren,
 } from "./find-deployment";
-import { readLastOutputs, resolveUrn } from "./read-state";
+import { readLastOutputs } from "./read-state";
 
 export interface DeploymentReader {
     readonly readChildren: ReadChildren;

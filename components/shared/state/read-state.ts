@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { fetchResource } from "../../../provider/engine/classes/internals";
 import { parseOutputs, type StoredOutputs } from "../../../provider/engine/classes/stack-state";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { resolveUrn } from "../arguments/plain-values";
 import { isObject } from "../arguments/type-guards";
 
 /** Returns what the engine has for a resource of this run. It has found a component's last outputs by any alias. */
@@ -22,9 +23,4 @@ export async function readRegisteredOutputs(urn: string): Promise<StoredOutputs>
 /** Returns the outputs with secrets in plaintext. The result is empty until the first update completes. */
 export async function readLastOutputs(component: pulumi.Resource): Promise<StoredOutputs["outputs"]> {
     return (await readRegisteredOutputs(await resolveUrn(component.urn))).outputs;
-}
-
-/** Resolves a URN to a plain string. An Output's dependencies would make a component's children wait for each other. */
-export function resolveUrn(urn: pulumi.Output<string>): Promise<string> {
-    return new Promise((resolve) => void urn.apply(resolve));
 }

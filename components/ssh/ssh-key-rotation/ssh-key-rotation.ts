@@ -1,8 +1,8 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { GrantOrder } from "../../shared/access/completion";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { GrantOrder } from "../../shared/completion";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import { warn } from "../../shared/warn";
 import { decideOwnership, type Claimant, type Found, type Ownership } from "./decision";
 

@@ -8,7 +8,7 @@ import type { VaultFormerShares, VaultShareChange } from "../../../provider/vaul
 import { getRoleName } from "../../../provider/vault/initialization/administrators";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
 import type { AuthorityCertificate } from "../../pki/offline-authority/valid-certificates";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { parseArgs } from "../../shared/arguments/parse-args";
 import { Component } from "../../shared/component";
 import type { WorkloadRoleAccess, WorkloadsAccess } from "../vault-access/workloads";

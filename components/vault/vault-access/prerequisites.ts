@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { Context } from "../../shared/component";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { inform, warn } from "../../shared/warn";

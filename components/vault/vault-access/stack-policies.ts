@@ -12,7 +12,7 @@ import { listKnown, type PlannedRole, type PlannedSettings } from "./planned";
 import { normalizePolicies, type AccessSettings } from "./settings";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
-import { hideDeferred } from "../../shared/access/planned-values";
+import { hideDeferred } from "../../shared/arguments/planned-values";
 
 type PolicyContext = Pick<Context, "parent" | "readResources">;
 

@@ -1,5 +1,5 @@
 /** Looks at Vault before VaultAccess writes: refuses others' objects, and imports its own that the state lacks. */
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { Context } from "../../shared/component";
 import { warn } from "../../shared/warn";
 import { checkClaims } from "../ownership/claims";

@@ -6,7 +6,7 @@ import { mergeGates, subtractGates } from "../../../provider/shared/access/attem
 import type { Removal } from "../../../provider/shared/access/removals";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import { readLastUpdate } from "../vault-pki/last-update";
 import { VaultReader } from "../ownership/reader";
 import { lookUpNamespace } from "../vault-pki/namespace";

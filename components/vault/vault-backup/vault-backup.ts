@@ -1,7 +1,7 @@
 /** Defines VaultBackup: an S3 bucket for Vault snapshots, and the Kubernetes jobs that save and prune them. */
 import * as pulumi from "@pulumi/pulumi";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { withPolicyCheck } from "../../shared/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { createInputGate } from "../../shared/guard";

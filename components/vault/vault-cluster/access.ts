@@ -7,7 +7,7 @@ import { isLoopback } from "../../../provider/shared/https/no-proxy";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
 import type { DeployerLookup } from "../../shared/access/deployer";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { BOUNDARY, type Setting } from "../../shared/access/gains";
 import {

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import type { GetSecurityGroupRuleResult } from "@pulumi/aws/vpc/getSecurityGroupRule";
 import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../shared/adoption";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { ClusterSettings } from "./schema";

@@ -12,7 +12,7 @@ import {
     type AddressRange,
 } from "../../../provider/shared/ranges";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { findDependencies } from "../../shared/output-dependencies";
 import type { DeployedChild } from "../../shared/state/find-deployment";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { mergeGates } from "../../../provider/shared/access/attempt";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { CA_BUNDLE } from "../../shared/access/gains";
 import type { VaultObjects } from "../ownership/reader";
 import { listPkiRemovals } from "./existing/overwritten";

@@ -1,6 +1,6 @@
 /** Finds out in which Vault namespace VaultPki's provider works. */
 import * as pulumi from "@pulumi/pulumi";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import type { LastUpdate } from "./last-update";
 import type { VaultReader } from "../ownership/reader";
 import { LookupGuard, type TransformOptions } from "./transforms";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import type { ReadChildren } from "../../shared/state/find-deployment";
-import { resolveUrn } from "../../shared/state/read-state";
+import { resolveUrn } from "../../shared/arguments/plain-values";
 import { markDescription, markPolicy } from "../ownership/decision";
 import type { DeclaredPolicy } from "./auth/policy-list";
 import { listLastObjects, readChildText } from "./existing/objects";

@@ -30,7 +30,7 @@ import { listUnwiseSettings } from "./warnings";
 import { inform, warn } from "../../shared/warn";
 import { GateComponent } from "../../shared/access/gate-component";
 import { pkiSchema } from "./schema";
-import { resolvePlanned } from "../../shared/access/planned-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
 
 /** The credentials of the clients that request certificates, take snapshots, and check test restores (drills). */
 export interface AppRoles {

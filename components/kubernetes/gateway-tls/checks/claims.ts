@@ -5,7 +5,7 @@ import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { createGuard } from "../../../shared/guard";
-import { resolveUrn } from "../../../shared/state/read-state";
+import { resolveUrn } from "../../../shared/arguments/plain-values";
 import type { GatewayPlan } from "../plan";
 
 /** Maps the description of each object in a cluster to the name of the component that declares it. */

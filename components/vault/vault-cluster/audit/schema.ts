@@ -1,7 +1,7 @@
 /** Defines the defaults and limits of VaultCluster's `audit`. */
 import { z } from "zod";
 import { tryParseDuration } from "../../../../provider/shared/duration";
-import { RETENTION_DAYS } from "../../../shared/cloudwatch";
+import { RETENTION_DAYS } from "../../../shared/arguments/aws-fields";
 import { kmsKeyArnField } from "../../../shared/arguments/aws-fields";
 import { textField } from "../../../shared/arguments/fields";
 import { schemaFor } from "../../../shared/arguments/schema";

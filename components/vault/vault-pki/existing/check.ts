@@ -4,7 +4,7 @@ import { invalidInput } from "../../../../provider/shared/errors";
 import { knowsStackKeys } from "../../../pki/keep-signed";
 import { isObject } from "../../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
-import { resolveUrn } from "../../../shared/state/read-state";
+import { resolveUrn } from "../../../shared/arguments/plain-values";
 import { checkClaims } from "../../ownership/claims";
 import { formatContents } from "../../ownership/decision";
 import { shouldRetain } from "../../ownership/retention";

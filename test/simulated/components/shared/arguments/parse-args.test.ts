@@ -15,7 +15,7 @@ import { children } from "../../../../support/shared/components/children";
 import { LEAST } from "../../../../unit/components/vault/vault-pki/fixture";
 import { FederatedCredentials } from "../../../../../sdk/aws";
 import { VaultPki } from "../../../../../sdk/vault";
-import { TOPIC_ARN } from "../../../../../components/shared/cloudwatch";
+import { TOPIC_ARN } from "../../../../../components/shared/arguments/aws-fields";
 
 const account = (args: object, opts = {}) =>
     new AccountMfa("account", { clients: { ada: {} }, ...args }, opts);

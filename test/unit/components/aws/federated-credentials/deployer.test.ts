@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { describeGate } from "../../../../../components/aws/federated-credentials/access";
 import { createRoleLookup } from "../../../../../components/aws/federated-credentials/deployer";
 import { findDeployers, type DeployerLookup } from "../../../../../components/shared/access/deployer";
-import { resolveUrn } from "../../../../../components/shared/state/read-state";
+import { resolveUrn } from "../../../../../components/shared/arguments/plain-values";
 import { reviewAccess } from "../../../../../provider/shared/access/review";
 import { deploy } from "../../../../../sdk/testing";
 import { withLocalStorage } from "../../../../../sdk/testing/sdk-internals";

@@ -1,7 +1,7 @@
 /** The check of CertIssuers over several arguments, and over arguments that a preview does not know. */
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "@jest/globals";
-import { resolvePlanned } from "../../../../../components/shared/access/planned-values";
+import { resolvePlanned } from "../../../../../components/shared/arguments/planned-values";
 import {
     acme,
     ACME,

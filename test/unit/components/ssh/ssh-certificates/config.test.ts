@@ -9,7 +9,7 @@ import {
 } from "../../../../../components/ssh/ssh-certificates/policies";
 import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
 import { createCertificatesSchema } from "../../../../../components/ssh/ssh-certificates/schema";
-import { resolvePlanned } from "../../../../../components/shared/access/planned-values";
+import { resolvePlanned } from "../../../../../components/shared/arguments/planned-values";
 import { refusalsOf } from "../../../../support/shared/refusals";
 
 const LEAST = {

@@ -1,12 +1,11 @@
 /** Keeps Pulumi from deleting a gate's old ways in during an update that could not create the new ones (docs/adr/0074). */
 import type * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { fetchResource, keepRunning } from "../../../provider/engine/classes/internals";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { valueIfKnown } from "../arguments/plain-values";
-import { listDependencies } from "../chain";
-import type { DeployedContext } from "../labels";
-import { resolveUrn } from "../state/read-state";
+import { canRunProviders } from "../../provider/engine/classes/engine";
+import { fetchResource, keepRunning } from "../../provider/engine/classes/internals";
+import { PortcullisError } from "../../provider/shared/errors";
+import { valueIfKnown, resolveUrn } from "./arguments/plain-values";
+import { listDependencies } from "./chain";
+import type { DeployedContext } from "./labels";
 
 /** A gate's record, or a component's anchor, which has no id. */
 type Registered = pulumi.Resource & Partial<pulumi.CustomResource>;

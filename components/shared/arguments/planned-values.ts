@@ -1,8 +1,8 @@
 /** Resolves a component's arguments part by part, so that one unknown or secret output does not hide the others. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
-import { valueIfKnown } from "../arguments/plain-values";
-import { isDeferred, isObject } from "../arguments/type-guards";
+import { valueIfKnown } from "./plain-values";
+import { isDeferred, isObject } from "./type-guards";
 
 export interface PlannedValues<T> {
     /** The values, with `UNKNOWN` for each output that a preview does not know. */
