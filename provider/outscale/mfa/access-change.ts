@@ -14,7 +14,7 @@ import type { UnconfirmedLoss } from "../certificates/handover";
 import { NEW_GENERATION, type UpdatedList } from "../certificates/update-list";
 import { toAccessRule, type ApiRule } from "../lockout/account-access";
 import { describeRule, filterUnknownRules } from "../lockout/protection";
-import { compareAccess } from "../plan/access-table";
+import { compareAccess, TITLE } from "../plan/access-table";
 import type { CheckedPlan } from "../plan/api-access-plan";
 import type { Comparison, OtherRule } from "../plan/callers";
 import {
@@ -50,6 +50,8 @@ export interface PlanSnapshot {
     readonly deletedDefaultRules: readonly RecordedRule[];
     /** Undefined in a preview without credentials. */
     readonly live: LiveAccount | undefined;
+    /** Whether the preview has credentials, and failed to read the account with them. */
+    readonly isOffline: boolean;
     /** Names the account below a heading. */
     readonly account: string | undefined;
     readonly certificates: UpdatedList;
@@ -70,11 +72,12 @@ export function describeAccessChange(
     snapshot: PlanSnapshot,
     managedIds: ReadonlySet<string>,
 ): AccessResult | undefined {
-    const table = compareAccess(buildComparison(snapshot, managedIds));
+    const { account, footnote, live, isOffline } = snapshot;
+    const table =
+        compareAccess(buildComparison(snapshot, managedIds)) ?? (isOffline ? { title: TITLE } : undefined);
     if (table === undefined) return undefined;
-    const { account, footnote, live } = snapshot;
     // Other people's rules can only alter what a change does. A pull request's preview usually has no key to read them.
-    const isUnsure = live === undefined && (table.rows ?? []).length > 0;
+    const isUnsure = live === undefined && (isOffline || (table.rows ?? []).length > 0);
     return {
         ...table,
         account,

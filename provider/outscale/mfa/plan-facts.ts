@@ -19,7 +19,7 @@ import { NO_EVIDENCE } from "../binding/evidence";
 import { runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
 import { READ_CACHE_MS } from "../read-cache";
-import { listRunCertificates } from "../run-state";
+import { getRunState, listRunCertificates } from "../run-state";
 import { holderSchema, type Holder } from "../plan/access-summary";
 import type { LiveAccount, PlanSnapshot } from "./access-change";
 import { listRuleIds, type ComponentRun } from "./component-run";
@@ -111,6 +111,7 @@ export async function gatherFacts(
                 : [],
         deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
+        isOffline: getRunState(context).isOffline,
         certificates,
         unconfirmed: [
             ...findUnconfirmedLosses(certificates, lastRules, checked.protect, now),

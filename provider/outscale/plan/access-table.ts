@@ -20,6 +20,7 @@ import {
     type Comparison,
 } from "./callers";
 
+export const TITLE = "the account";
 export const OTHER_RULES_TITLE = "These rules, which this program does not manage, also grant access:";
 
 /** Returns undefined if no answer changes, nothing is unknown, and no replaced certificate still gets in. */
@@ -55,7 +56,7 @@ export function compareAccess(comparison: Comparison): AccessResult | undefined 
     const changed = new Set(rows.map(({ who }) => who));
     const shown = others.filter(({ isKnown }) => !isKnown || isCovered);
     return {
-        title: "the account",
+        title: TITLE,
         rows,
         unchanged: new Set(staying.map(({ who }) => who).filter((who) => !changed.has(who))).size,
         unknown,

@@ -7,7 +7,7 @@ import { outscale, type AccountMfaArgs } from "../../../../../sdk";
 import { exportResources } from "../../../../../sdk/testing/state";
 import { revealSecrets } from "../../../../../sdk/testing/values";
 import { EC } from "../../../../support/outscale/account-program";
-import { OUTSIDE, putCa, putRule } from "../../../../support/outscale/outscale";
+import { OUTSIDE, putCa, putRule, startProcess } from "../../../../support/outscale/outscale";
 import { currentAuthority } from "../../../../support/pki/certificates";
 import { AccountStack, mfa, openDeployed } from "../../../../unit/provider/outscale/account-stack";
 import { NO_CREDENTIALS } from "../../../../unit/provider/outscale/provider-process";
@@ -103,12 +103,16 @@ describe.each([
 const readState = ({ resources }: AccountStack) =>
     exportResources(resources.map((each) => ({ ...each, outputs: revealSecrets(each.outputs) })));
 
-it("an account that cannot be read is not known, although the program is unchanged", async () => {
+it("an account that does not answer is not known, and without a key only beside a change", async () => {
     const stack = await openDeployed();
-    expect((await stack.preview()).printed).toBe("");
-    expect((await stack.preview(mfa(), NO_CREDENTIALS)).printed).toContain(
-        "Not known yet: the account's live rules",
-    );
+    const { client } = startProcess(stack.account, { mishap: () => "unsent" }).context;
+    const printed = [
+        await stack.preview(),
+        await stack.preview(mfa(), () => client),
+        await stack.preview(mfa(), NO_CREDENTIALS),
+        await stack.preview(mfa(WITHOUT_CI), NO_CREDENTIALS),
+    ].map((preview) => preview.printed.includes("Not known yet: the account's live rules"));
+    expect(printed).toEqual([false, true, false, true]);
 });
 
 it("a rule whose CA was deleted makes up for nothing", async () => {

@@ -179,6 +179,7 @@ function previewComponent({ before, after, others }: Scene): AccessResult | unde
             },
             deletedDefaultRules: deleted.map(toDefault).map(toRecord("deleted")),
             live: { rules: [...own, ...rest].map(toApiRule), cas: account.cas() },
+            isOffline: false,
             account: undefined,
             certificates: { list, rules, recipients: new Set(), given: new Set() },
             unconfirmed: [],
