@@ -352,7 +352,7 @@ test("a preview names each value that it does not know, and plans no attempt fro
     expect([error, find("example-attempt")?.outputs.number]).toEqual(["", pulumi.runtime.unknownValue]);
     for (const text of [
         "might lock everybody out",
-        "Not known yet: an item of `protect`",
+        "Not known yet: who and an item of `protect`.",
         "Not known yet: hint.",
     ])
         expect(readPrinted()).toContain(text);
