@@ -8,6 +8,7 @@ import type { Expiry } from "../../../provider/shared/access/gate";
 import { GRANT_INPUTS } from "../../../provider/shared/access/record";
 import { serializeAccess } from "../../../provider/shared/access/stored/record";
 import { isPlain, valueIfKnown, resolveUrn } from "../arguments/plain-values";
+import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import { listDependencies, type Children } from "../chain";
 import type { Context } from "../component";
 import { RECORD_SUFFIX } from "../state/find-deployment";
@@ -57,10 +58,13 @@ export function declareRecord(
         pulumi.all([getOutcome, expiries]).apply(([get, late]) => {
             const { content, isHeldBack = false } = get();
             const access = content[part];
-            return (
-                access &&
-                serializeAccess({ ...access, expiries: [...access.expiries, ...(isHeldBack ? [] : late)] })
-            );
+            if (access === undefined) return undefined;
+            const text = serializeAccess({
+                ...access,
+                expiries: [...access.expiries, ...(isHeldBack ? [] : late)],
+            });
+            // The plugin may not recognise a secret within JSON.
+            return quotesSecret(access, getUnwrappedSecrets(parent)) ? pulumi.secret(text) : text;
         }) as pulumi.Output<string>;
     const recreated = outcome.then((value) => value.recreated.map(({ grant }) => grant.resource));
     const isPreview = canRunProviders() && pulumi.runtime.isDryRun();

@@ -41,7 +41,7 @@ function withCompleteAccess(child: Child): Child {
     const { access, secretAccess, history, ...others } = child.inputs;
     const complete = valueAt(secretAccess, ["value"]) ?? access;
     const unmarked = JSON.stringify(
-        [complete, JSON.parse(String(valueAt(history, ["value"])))],
+        [complete, valueAt(history, ["value"])].map((text): unknown => JSON.parse(String(text))),
         (key, value: unknown) => (key === "isSecret" ? undefined : value),
     );
     return { ...child, inputs: { ...others, access: JSON.parse(unmarked) as unknown } };

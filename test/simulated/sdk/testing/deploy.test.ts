@@ -199,7 +199,7 @@ describe("admits", () => {
         const saml = { metadata: metadataOf([{ certificatePem: (await tlsFiles()).certificate }]) };
         const roles = { admin: { managedPolicies: { all: "arn:aws:iam::aws:policy/AdministratorAccess" } } };
         const stack = await deploy(() => new FederatedCredentials("sso", { saml, roles }));
-        const printed = /, key (\w{8})\b/.exec(JSON.stringify(stack.resources))?.[1] ?? "";
+        const printed = /"key (\w{8})\b/.exec(JSON.stringify(stack.resources))?.[1] ?? "";
         const answers = [printed, "00000000"].map((signingKey) => stack.admits("sso", { signingKey }));
         expect(answers).toEqual([true, false]);
         expect(() => stack.admits("sso", { role: "arn:aws:iam::123456789012:role/admin" })).toThrow(
