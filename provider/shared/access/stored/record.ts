@@ -73,8 +73,13 @@ export function upgradeRecord(
         secretAccess: secretAccess && upgrade(secretAccess),
         secretRevision,
         attempt,
-        history,
+        history: history && { ...history, settings: upgradeSettings(history.settings) },
     };
+}
+
+/** Releases up to 0.6.0 stored no recovery accounts for a cluster without `seal`, which has none. */
+function upgradeSettings(settings: History["settings"]): History["settings"] {
+    return "sealUsers" in settings ? { "seal.recoveryAccounts": { value: [] }, ...settings } : settings;
 }
 
 /** Returns all that can be read of who gets in, or undefined if the properties are no record. */

@@ -50,7 +50,7 @@ const VaultCluster: Sweep = {
             { sealUsers: ["arn:aws:iam::123456789012:role/developer"] },
             "role/developer: may use the seal key",
         ],
-        "seal.recoveryAccounts": [seal([]), seal(["210987654321"]), "210987654321: may use the seal key"],
+        "seal.recoveryAccounts": [{}, seal(["210987654321"]), "210987654321: may use the seal key"],
         permissionsBoundary: BOUNDARY_DROPPED,
     },
     cannot: {

@@ -7,6 +7,7 @@ import {
     type Effect,
     type SettingValue,
 } from "../../../../../provider/shared/access/settings";
+import { upgradeRecord } from "../../../../../provider/shared/access/stored/record";
 
 const [MAY, SO, LIFTED] = [{ may: "enter" }, { so: "more" }, { lifted: "more" }];
 
@@ -76,4 +77,13 @@ test("a value that is not known yet is not reported as unchanged", () => {
         "Who gets in at x: not known yet\n  Not known yet: a.",
     );
     expect(formatTable(toResult("x", []))).toBeUndefined();
+});
+
+test.each([
+    [{}, []],
+    [{ "seal.recoveryAccounts": { value: ["210987654321"] } }, ["210987654321"]],
+])("an older cluster's record with %j has the recovery accounts %j", (stored, value) => {
+    const history = { protect: [], settings: { sealUsers: { value: [] }, ...stored } };
+    const upgraded = upgradeRecord({ access: { gates: [], expiries: [] }, history });
+    expect(upgraded.history?.settings["seal.recoveryAccounts"]).toEqual({ value });
 });
