@@ -117,6 +117,8 @@ test("reads the configuration of an auth method that a failed update has importe
     const reader = { readOptional: jest.fn() };
     const children = [{ suffix: "auth-jwt", outputs: { path: "jwt" } }];
     // The casts leave out what only other claims need.
-    await listMethodClaims({ reader, children } as never, [{ mount: "jwt", roles: [] } as never])[0]?.find();
+    await listMethodClaims({ reader, children } as never, [
+        { mount: "jwt", argument: "workloads", roles: [] } as never,
+    ])[0]?.find();
     expect(reader.readOptional).toHaveBeenCalledWith("auth/jwt/config");
 });
