@@ -14,8 +14,6 @@ const MASKED_LISTS = [
 ] as const;
 const MASKED_REMEDY =
     "Run `pulumi preview --refresh --run-program --diff` to see what has changed. Look for added roles and rules in the service itself.";
-/** Vault chooses these paths, so they reveal no secret. No preview shows a group that the program lacks. */
-const GROUP_PATH = /\bidentity\/group(-alias)?\/id\/[\da-f-]{36}\b/g;
 
 /** A check that needs the state's secrets is repeated with them, if they are readable. Only its verdict is reported. */
 export async function listLiveFindings(
@@ -25,14 +23,14 @@ export async function listLiveFindings(
     const findings = await checkLive(state.resources, options);
     const canRepeat = revealed !== undefined && findings.some(({ needsSecrets }) => needsSecrets);
     const repeated = canRepeat ? await checkLive(revealed.resources, options) : [];
-    return findings.map(({ needsSecrets = false, ...finding }) => {
+    return findings.map(({ needsSecrets = false, strayPaths: _paths, ...finding }) => {
         const { component, topic } = finding;
         const result = repeated.find((other) => other.component === component && other.topic === topic);
         if (result === undefined || !needsSecrets) return finding;
-        const groups = (result.differences?.join(" ") ?? result.text).match(GROUP_PATH) ?? [];
         const text = [
             `The ${topic} check ${MASKED_VERDICTS[result.state]}. It read secrets, so its details are not shown.`,
-            ...(result.state === "attention" ? groups : []).map(
+            // No preview shows a group that the program lacks.
+            ...(result.strayPaths ?? []).map(
                 (path) => `${path} is not in the program: delete it with \`bao delete\`.`,
             ),
         ].join(" ");

@@ -153,7 +153,7 @@ function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy
 
 /** Joins two findings on one topic. The worse state wins, and a bad finding leaves out the text of a good one. */
 function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
-    const lists = (["differences", "additions", "unchecked"] as const).flatMap((key) => {
+    const lists = (["differences", "additions", "unchecked", "strayPaths"] as const).flatMap((key) => {
         if (first[key] === undefined && second[key] === undefined) return [];
         // A finding with few differences has them all in its text.
         const items = [first, second].flatMap(

@@ -16,6 +16,8 @@ export interface Verdict extends Pick<Finding, "differences" | "additions" | "un
     readonly at?: string;
     /** Set if the check could not read a secret of the state. No report has this. */
     readonly needsSecrets?: boolean;
+    /** Vault's groups and aliases that the program lacks. Vault chooses their paths, so those reveal no secret. No report has this. */
+    readonly strayPaths?: readonly string[];
 }
 
 /** The answer to one topic for one component. No two findings of a component have the same topic. */

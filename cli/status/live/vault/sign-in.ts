@@ -97,10 +97,11 @@ async function compareAliases(
     survey.expectListed(folder, Object.keys(aliases), declared);
     for (const [id, { name, mount_accessor: accessor, canonical_id: groupId }] of Object.entries(aliases)) {
         if (!accessors.includes(accessor) || survey.isDeclared(id)) continue;
-        const subject = survey.isDeclared(groupId)
-            ? `alias ${folder}/${id}`
-            : `group identity/group/id/${groupId}`;
-        survey.differences.push(`The ${subject}, for members of "${name}", is not in the program.`);
+        const [kind, path] = survey.isDeclared(groupId)
+            ? ["alias", `${folder}/${id}`]
+            : ["group", `identity/group/id/${groupId}`];
+        survey.strayPaths.push(path);
+        survey.differences.push(`The ${kind} ${path}, for members of "${name}", is not in the program.`);
     }
 }
 

@@ -21,6 +21,7 @@ export class Survey {
     readonly differences: string[] = [];
     readonly additions: string[] = [];
     readonly unchecked: string[] = [];
+    readonly strayPaths: string[] = [];
     #incompleteList: string | undefined;
 
     /** @param stack what it declares beside the component is in the program too */
@@ -100,6 +101,7 @@ export class Survey {
 
     toVerdict(unchanged: string, remedy = REMEDY): Verdict {
         const verdict = toPartVerdict(this, unchanged, remedy);
+        if (this.strayPaths.length > 0) return { ...verdict, strayPaths: this.strayPaths };
         if (verdict.state !== "ok" || this.#incompleteList === undefined) return verdict;
         const text = `Vault's list of ${this.#incompleteList} lacks an object that the stack has, so it may lack others too.`;
         return { ...verdict, state: "unknown", text, remedy: `Run again. ${remedy}` };
