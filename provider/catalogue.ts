@@ -46,7 +46,7 @@ const COMPONENT_TYPES = {
     DevelopmentVault: { module: "vault" },
     FederatedCredentials: {
         module: "aws",
-        removal: "disables this AWS sign-in for everybody, and lifts its guard against long-lived keys",
+        removal: "disables this AWS sign-in for everybody, and lifts any guard against long-lived keys",
     },
     GatewayTls: { module: "kubernetes" },
     HsmCluster: { module: "cloudhsm", removal: "deletes the HSMs, so every client loses access" },

@@ -62,7 +62,7 @@ export function parsePreviewOutput(output: string, outcome?: Outcome) {
         /** Whether this version of the package has printed its results, or the text leaves no room for any. */
         hasResults:
             marks.some(({ running }) => running) ||
-            (!isDiff && isSilent && !steps.some((line) => OWN_TYPE.test(line))),
+            (!isDiff && isSilent && !steps.some((line) => OWN_TYPE.test(line) && !DELETION.test(line))),
         /** Pulumi shows no change of a secret output, and none at all with `--suppress-outputs`. */
         hasSameOutputs: marks.some(({ sameOutputs }) => sameOutputs),
         marks,

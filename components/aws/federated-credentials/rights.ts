@@ -8,6 +8,7 @@ import { mapEntries, readCondition, type Entry, type Gate } from "../../../provi
 import {
     applyTotalDenial,
     isAboutEverything,
+    isStatement,
     normalizeRights,
     type Right,
     type Role,
@@ -192,6 +193,37 @@ export function readInlinePolicies(
     );
 }
 
+/** Records of releases up to 0.6.0 have only a digest of each condition. The deployed policies have the rest. */
+function spellOutProvisos(gates: readonly Gate[], children: readonly DeployedChild[]): Gate[] {
+    const isDigest = (right: Right): boolean =>
+        isStatement(right) && Object.values(right.proviso?.parts ?? {}).includes(null);
+    const roles = new Set(gates.flatMap(({ entries }) => entries.flatMap(({ role }) => role ?? [])));
+    const outdated = [...roles].filter(({ rights = [], limits = [] }) =>
+        [...rights, ...limits].some(isDigest),
+    );
+    const provisos = new Map(
+        (outdated.length === 0 ? [] : children)
+            .filter(({ outputs, secretNames = [] }) => outputs.policy && !secretNames.includes("policy"))
+            .flatMap(({ outputs }) => describeDocument(outputs.policy))
+            .flatMap(({ right }) =>
+                isStatement(right) && right.proviso ? [[right.proviso.digest, right.proviso] as const] : [],
+            ),
+    );
+    const spellOut = (right: Right): Right =>
+        isStatement(right) && right.proviso
+            ? { ...right, proviso: provisos.get(right.proviso.digest) ?? right.proviso }
+            : right;
+    const spelt = new Map(
+        outdated.map((role) => [
+            role,
+            { ...role, rights: role.rights?.map(spellOut), limits: role.limits?.map(spellOut) },
+        ]),
+    );
+    return mapEntries(gates, (entry) =>
+        entry.role && spelt.has(entry.role) ? { ...entry, role: spelt.get(entry.role) } : entry,
+    );
+}
+
 /**
  * Completes entries that have no rights, as those of releases up to 0.3.0, from the deployed policies.
  * @param readAdopted returns a role's boundary in IAM, and the policies that the update takes over
@@ -203,7 +235,7 @@ export function addDeployedRights(
         role: string,
     ) => (Record<"managed" | "inline", unknown[]> & { boundary: unknown }) | undefined,
 ): Gate[] {
-    return withRights(gates, (role) => {
+    return withRights(spellOutProvisos(gates, children), (role) => {
         // The children may include those that the program has added.
         const own = children.filter(({ urn, type, suffix, outputs }) =>
             type === ROLE_TYPE

@@ -18,6 +18,7 @@ import type { History } from "../../../provider/shared/access/stored/record";
 import { describeGains } from "../../../provider/shared/access/text";
 import { groupBy } from "../../../provider/shared/group-by";
 import { tryParseJson } from "../../../provider/shared/json";
+import { nameComponent } from "../../../provider/shared/text/naming";
 import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
@@ -185,12 +186,13 @@ export function reportGains(
     { kind, name, parent }: Pick<Context, "kind" | "name" | "parent">,
     ...comparisons: readonly Promise<Comparison>[]
 ): void {
+    const title = nameComponent(kind, name);
     const toUnknown = (error: unknown): Comparison => ({
         unknown: [`every gain, because the comparison failed (${String(error)})`],
     });
     const settled = Promise.all(comparisons.map((each) => each.catch(toUnknown)));
     keepRunning(async () => {
         const { gains, unknown } = mergeComparisons(await settled);
-        report(describeGains(`${kind} "${name}"`, gains, unknown), parent);
+        report(describeGains(title, gains, unknown), parent);
     });
 }

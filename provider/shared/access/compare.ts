@@ -5,6 +5,7 @@ import { createCoverageCheck, listOverlapping } from "./coverage";
 import { listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
+    findLiftedPolicies,
     findLostRights,
     identifyEntry,
     toCaller,
@@ -67,6 +68,7 @@ export function compareGates(
             rights: [
                 ...kept.flatMap((entry) => findLostRights(entry, after) ?? []),
                 ...kept.flatMap((entry) => findGainedRights(entry, added, before)),
+                ...kept.flatMap((entry) => findLiftedPolicies(entry, before, after) ?? []),
                 ...unchanged.flatMap((entry) => findGainedRights(entry, covered, before)),
             ],
         };

@@ -1,7 +1,7 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
 import { canonicalJson } from "../canonical-json";
 import { createCoverageCheck, listOverlapping } from "./coverage";
-import type { Entry } from "./gate";
+import { readCondition, type Entry } from "./gate";
 import { formatLimit, formatRight, identifyRole, isStatement, subtractRights, type Role } from "./rights";
 
 /** Returns the entry as a caller who must still get in: one who has rights needs to keep some. */
@@ -60,6 +60,29 @@ export function findGainedRights(
     });
 }
 
+/** Whoever has all rights loses none with another policy. But the account's own policies may also deny. */
+export function findLiftedPolicies(
+    entry: Entry,
+    before: readonly Entry[],
+    after: readonly Entry[],
+): RightsChange | undefined {
+    const [last, next] = [before, after].map((entries) =>
+        listOverlapping(entries, withoutPolicy(entry).conditions).find(({ hasAllRights }) => hasAllRights),
+    );
+    if (last === undefined || next === undefined) return undefined;
+    const isDetached = entry.hasAllRights !== true && listOverlapping(after, entry.conditions).length === 0;
+    const names = [
+        ...(isDetached ? [readCondition(entry.conditions.policy)] : []).filter((name) => name !== undefined),
+        ...compareRoles(entry.role, next.role).lostPolicies,
+    ];
+    return toChange(
+        entry,
+        next,
+        "+",
+        names.map((name) => `no longer limited by whatever ${name} denies`),
+    );
+}
+
 /** Lists the rights that `next` lacks, and the limits that only it has. */
 export function listLostRights(entry: Entry, next: Entry): readonly string[] {
     const { lostRights, addedLimits } = compareRoles(entry.role, next.role);
@@ -76,8 +99,11 @@ function listGainedRights(entry: Entry, next: Entry): readonly string[] {
     ];
 }
 
-type RoleChange = Readonly<Record<"lostRights" | "addedLimits" | "gains", readonly string[]>>;
+type RoleChange = Readonly<
+    Record<"lostRights" | "lostPolicies" | "addedLimits" | "gains", readonly string[]>
+>;
 
+const AWS_POLICY = /^arn:[\w-]+:iam::aws:policy\//;
 const NO_ROLE: Role = {};
 const changes = new WeakMap<Role, Map<Role, RoleChange>>();
 
@@ -99,6 +125,9 @@ function describeChange(before: Role, after: Role): RoleChange {
     );
     return {
         lostRights: lost.map((right) => formatRight(right)),
+        lostPolicies: lost.flatMap((right) =>
+            "name" in right && !AWS_POLICY.test(right.name) ? right.name : [],
+        ),
         addedLimits: subtractRights(after.limits, before.limits).map(
             (limit) => `limited by ${formatLimit(limit)}`,
         ),

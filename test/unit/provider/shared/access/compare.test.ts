@@ -2,6 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { compareGates, listReduced, takesAway } from "../../../../../provider/shared/access/compare";
 import { createCoverageCheck } from "../../../../../provider/shared/access/coverage";
+import type { Entry } from "../../../../../provider/shared/access/gate";
 import { toRole } from "../../../../support/shared/access";
 
 const PATTERNS = ["*", "a*", "*b", "ab", "a?"];
@@ -88,3 +89,33 @@ test("several ranges only cover one together if each admits the caller's other a
         createCoverageCheck([admit("10.0.0.0/25", "a*"), admit("10.0.0.128/25", subject)]);
     expect([cover("a*")(target), cover("ab")(target)]).toEqual(["all", "some"]);
 });
+
+const [ADMINISTRATOR, READER] = ["AdministratorAccess", "ReadOnlyAccess"].map(
+    (name) => `arn:aws:iam::aws:policy/${name}`,
+);
+const asRole = (...names: (string | undefined)[]) => [
+    toEntry({ like: "a" }, { ...toRole(names.map(String)), hasAllRights: true }),
+];
+const inVault = (...policies: string[]) =>
+    policies.map((equals) => ({
+        who: "ops",
+        how: [],
+        conditions: { policy: { equals } },
+        hasAllRights: equals === "admin",
+    }));
+
+test.each([
+    ["a role's own policy", asRole(ADMINISTRATOR, "limit"), asRole(ADMINISTRATOR), 1],
+    ["a policy of AWS", asRole(ADMINISTRATOR, READER), asRole(ADMINISTRATOR), 0],
+    ["a policy in Vault", inVault("admin", "limit"), inVault("admin"), 1],
+    ["a policy of somebody who only becomes an administrator", inVault("limit"), inVault("admin"), 0],
+])(
+    "taking %s from an administrator counts as a gain only if it may have denied something",
+    (_title, before, after, count) => {
+        const toGate = (entries: Entry[]) => [{ id: "a", title: "", fix: "", recovery: "", entries }];
+        const [change] = compareGates(toGate(before), toGate(after), new Date());
+        expect(change?.rights.map(({ sign, details }) => `${sign} ${String(details)}`)).toEqual(
+            Array(count).fill("+ no longer limited by whatever limit denies"),
+        );
+    },
+);

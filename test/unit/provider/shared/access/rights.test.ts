@@ -1,10 +1,14 @@
 /** Holds the comparison of statements against one that lists every pair of an action and a resource. */
 import { expect, test } from "@jest/globals";
 import fc from "fast-check";
-import { describeRights } from "../../../../../components/aws/federated-credentials/rights";
+import {
+    addDeployedRights,
+    describeRights,
+} from "../../../../../components/aws/federated-credentials/rights";
 import { compareRoles } from "../../../../../provider/shared/access/entry-rights";
 import { matchesAny } from "../../../../../provider/shared/access/patterns";
 import {
+    formatRight,
     identifyRole,
     isStatement,
     normalizeRights,
@@ -104,7 +108,12 @@ test.each<[string, object[], object[], string[], string[]]>([
     ],
     ["dividing a statement changes nothing", [GET], [{ Action: "S3:LIST" }, { Action: "s3:Get" }], [], []],
 ])("%s", (_title, before, after, lostRights, gains) => {
-    expect(compareRoles(toRole(...before), toRole(...after))).toEqual({ lostRights, gains, addedLimits: [] });
+    expect(compareRoles(toRole(...before), toRole(...after))).toEqual({
+        lostRights,
+        gains,
+        addedLimits: [],
+        lostPolicies: [],
+    });
 });
 
 const GATE = { id: "", title: "", fix: "", recovery: "" };
@@ -135,4 +144,26 @@ test("the rights that 0.6.0 recorded are those of the same policy today, unless 
     );
     expect(identifyRole(read(pairs))).not.toBe(identifyRole(role));
     expect(read(["s3:Get on 600 resources (0123abcd)"])).toBeUndefined();
+});
+
+test("a condition that 0.6.0 recorded as a digest is spelt out from the deployed policy, unless that is secret", () => {
+    const digest = toRole({ ...GET, Condition }).rights?.find(isStatement)?.proviso?.digest;
+    const entries = [
+        { who: "ada", how: "", conditions: {}, rights: [`s3:Get on a with Condition ${digest}`] },
+    ];
+    const policy = JSON.stringify({ Statement: { Effect: "Allow", ...GET, Resource: "a", Condition } });
+    const read = (secretNames: string[]) => {
+        const child = {
+            urn: "",
+            type: "",
+            suffix: "",
+            formerName: undefined,
+            outputs: { policy },
+            secretNames,
+        };
+        const [gate] = addDeployedRights([storedGateSchema.parse({ ...GATE, entries })], [child]);
+        return gate?.entries[0]?.role?.rights?.map((right) => formatRight(right));
+    };
+    expect(read([])).toEqual([`s3:Get on a with Condition ${JSON.stringify(Condition)}`]);
+    expect(read(["policy"])).toEqual([`s3:Get on a with Condition ${digest}`]);
 });
