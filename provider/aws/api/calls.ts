@@ -1,5 +1,12 @@
 /** Calls AWS with the SDK's clients, each loaded at its first call, and turns their errors into ones with a remedy. */
-import type { GetCallerIdentityCommand, STSClient, STSClientConfig } from "@aws-sdk/client-sts";
+import type * as Sts from "@aws-sdk/client-sts";
+import type * as Iam from "@aws-sdk/client-iam";
+import type * as Ec2 from "@aws-sdk/client-ec2";
+import type * as AutoScaling from "@aws-sdk/client-auto-scaling";
+import type * as LoadBalancing from "@aws-sdk/client-elastic-load-balancing-v2";
+import type * as Kms from "@aws-sdk/client-kms";
+import type * as SecretsManager from "@aws-sdk/client-secrets-manager";
+import type * as Lambda from "@aws-sdk/client-lambda";
 import pLimit from "p-limit";
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
@@ -12,8 +19,22 @@ import {
 import { readBody } from "../../shared/https/send-request";
 import { collectXml } from "./xml-answer";
 
-/** By the prefix of their IAM actions. The build ships only the commands whose names the sources have in quotes. */
-const SERVICES = {
+/** By the prefix of their IAM actions. */
+interface Sdks {
+    sts: typeof Sts;
+    iam: typeof Iam;
+    ec2: typeof Ec2;
+    autoscaling: typeof AutoScaling;
+    elasticloadbalancing: typeof LoadBalancing;
+    kms: typeof Kms;
+    secretsmanager: typeof SecretsManager;
+    lambda: typeof Lambda;
+}
+type Service = keyof Sdks;
+type Sdk<S extends Service> = Sdks[S];
+
+/** The build ships only the commands whose names the sources have in quotes. */
+const SERVICES: Record<Service, { client: string; isXml: boolean; load: () => Promise<object> }> = {
     sts: { client: "STSClient", isXml: true, load: () => import("@aws-sdk/client-sts") },
     iam: { client: "IAMClient", isXml: true, load: () => import("@aws-sdk/client-iam") },
     ec2: { client: "EC2Client", isXml: true, load: () => import("@aws-sdk/client-ec2") },
@@ -36,8 +57,6 @@ const SERVICES = {
     },
 };
 
-type Service = keyof typeof SERVICES;
-type Sdk<S extends Service> = Awaited<ReturnType<(typeof SERVICES)[S]["load"]>>;
 type Action<S extends Service> = keyof Sdk<S> extends infer Name
     ? Name extends `${infer A}Command`
         ? A
@@ -63,7 +82,7 @@ export interface AwsApi {
     ): Promise<Shapes<S, A>["output"] | undefined>;
 }
 
-export interface AwsOptions extends Pick<STSClientConfig, "credentials" | "profile" | "maxAttempts"> {
+export interface AwsOptions extends Pick<Sts.STSClientConfig, "credentials" | "profile" | "maxAttempts"> {
     /** URLs by service. They take precedence over the environment. */
     readonly endpoints?: Readonly<Partial<Record<Service, string | undefined>>>;
     readonly signal?: AbortSignal;
@@ -112,9 +131,9 @@ export function createAwsApi(
         const { client: clientName, isXml, load } = SERVICES[service];
         const [sdk, endpoint] = [await load(), endpoints?.[service]];
         // The casts are safe: all clients take these options, and the type of `call` pairs each command with its input.
-        const Client = Reflect.get(sdk, clientName) as typeof STSClient;
+        const Client = Reflect.get(sdk, clientName) as typeof Sts.STSClient;
         const getCommand = (action: string) =>
-            Reflect.get(sdk, `${action}Command`) as new (input: unknown) => GetCallerIdentityCommand;
+            Reflect.get(sdk, `${action}Command`) as new (input: unknown) => Sts.GetCallerIdentityCommand;
         const client = new Client({
             ...awsClientSettings(AWS_TIMEOUTS),
             region,
