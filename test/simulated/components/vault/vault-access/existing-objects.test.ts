@@ -187,7 +187,7 @@ describe("a later update", () => {
     ])("recognizes a role that looks like its own, given %s", async (_what, stored, isRecognized) => {
         const children = [{ suffix: "auth-jwt", outputs: { path: "jwt" } }, ...stored];
         const reader = { readListed: () => Promise.resolve(OWN_ROLE) };
-        const method = { type: "jwt", mount: "jwt", roles: ["shop"] };
+        const method = { type: "jwt", mount: "jwt", roles: ["shop"], argument: "workloads" };
         // The casts leave out what only other claims need.
         const claim = listMethodClaims({ reader, children } as never, [method as never]).at(-1);
         expect(await claim?.find()).toEqual({ isAdoptable: true, isRecognized });

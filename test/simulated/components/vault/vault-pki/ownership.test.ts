@@ -114,7 +114,7 @@ describe("after a lost state", () => {
     const withPolicy = (rules: string) => ({ [POLICY]: { policy: markPolicy(rules, OWN) } });
     const readTables = () => jest.spyOn(console, "log").mock.calls.splice(0).join("\n");
 
-    test("a faithful declaration has no table, and may add a domain", async () => {
+    test("a faithful declaration may add a domain, which is its only row", async () => {
         const policy = withPolicy(
             '# Signs.\npath "pki/sign/server" { capabilities=["update",] } // "read"\n',
         );
@@ -122,7 +122,7 @@ describe("after a lost state", () => {
             declare({ domains: [DOMAIN, "more.example.org"] }),
             serve({ ...deployedBy(OWN), ...withAppRole({}), ...policy }),
         );
-        expect(readTables()).not.toContain("Who gets in");
+        expect(readTables().match(/^[-+] \S.*?,/gm)).toEqual(["+ `domains`: adds *.more.example.org,"]);
     });
 
     test.each<[string, Contents]>([

@@ -115,7 +115,6 @@ describe("a deployed cluster", () => {
         const { steps } = await deploy(() => ({ mode, seal: REPLICATED }), state);
         expect(describeSteps(steps).toSorted()).toEqual([
             expect.stringMatching(/create.*vault-key-eu-central-1/),
-            "update vault-access history",
             "update vault-key policy",
         ]);
     });
