@@ -6,7 +6,9 @@ import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
 
 /** The stored inputs of releases up to 0.6.0 have an object in its place. */
-const textSchema = z.union([z.string(), z.looseObject({ gates: z.array(z.unknown()) })], "Give JSON text.");
+const textSchema = z
+    .union([z.string(), z.looseObject({ gates: z.array(z.unknown()) })], "Give JSON text.")
+    .meta({ type: "string" });
 
 const accessRecordSchema = z.object({
     componentType: z.string(),

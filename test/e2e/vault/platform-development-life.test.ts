@@ -65,10 +65,9 @@ describe("the development example on OpenBao", function () {
     it("issues for one more domain after an update from a fresh clone", async () => {
         const { workstation } = ground;
         workstation.edit("index.ts", '"apps.example.org"', '"apps.example.org", "more.example.org"');
-        // The role, and the record, which remembers the domains.
         assert.match(
             await workstation.run("rm -r .vault && pulumi up --skip-preview"),
-            /~ 2 updated\s+\d+ unchanged/,
+            /~ 1 updated\s+\d+ unchanged/,
         );
         await workstation.run(
             "bao write pki_private_issuer/issue/server common_name=shop.more.example.org key_type=ec",

@@ -188,7 +188,8 @@ describe("the package", function () {
                 for (const [, name] of fs.readFileSync(path.join("dist", file), "utf8").matchAll(/(?<!\\[)require\\("([^".][^"]*)"\\)/g)) {
                     const root = name.replace(/^node:/, "").split("/").slice(0, name.startsWith("@") ? 2 : 1).join("/");
                     const isOfLambda = inLambda.test(file) && ofLambda.test(root);
-                    if (!known.includes(root) && !isOfLambda) missing.add(root);
+                    // The proxy's library only loads this for an option that we never set.
+                    if (!known.includes(root) && !isOfLambda && root !== "kerberos") missing.add(root);
                 }
             }
             console.log(JSON.stringify([...missing]));`;
