@@ -10,6 +10,9 @@ const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file state.jso
 /** The placeholder for a value that is encrypted in the state. */
 export const ENCRYPTED_VALUE: unique symbol = Symbol("encrypted in the state");
 
+/** A check needs an output that only an export with its secrets has. */
+export class EncryptedOutput extends PortcullisError {}
+
 /** A custom resource in a stack's state. Encrypted values, at any depth, are replaced by `ENCRYPTED_VALUE`. */
 export interface ExportedResource {
     readonly urn: string;

@@ -4,6 +4,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
 import { PortcullisError } from "../../../provider/shared/errors";
 import {
+    EncryptedOutput,
     hasEncrypted,
     ENCRYPTED_VALUE,
     type ExportedResource,
@@ -153,7 +154,7 @@ function parseOutputs<T extends z.ZodType>(schema: T, { name, outputs }: Exporte
     if (result.success) return result.data;
     const paths = new Set(result.error.issues.map((issue) => String(issue.path[0] ?? "outputs")));
     const isEncrypted = [...paths].some((path) => hasEncrypted(outputs[path]));
-    throw new PortcullisError({
+    throw new (isEncrypted ? EncryptedOutput : PortcullisError)({
         code: "InvalidInput",
         property: name,
         problem: `The resource ${name} cannot be read: ${[...paths].join(", ")} ${isEncrypted ? "is encrypted in this state" : "is missing or malformed"}.`,

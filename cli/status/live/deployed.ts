@@ -2,6 +2,7 @@
 import type { z } from "zod";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
 import {
+    EncryptedOutput,
     hasEncrypted,
     parseResourceName,
     type ExportedResource,
@@ -10,7 +11,6 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { groupBy } from "../../../provider/shared/group-by";
 import { parseComponentUrn } from "../../../provider/engine/stored-resources";
-import { EncryptedOutput } from "./probe";
 
 export interface DeployedComponent {
     readonly name: string;

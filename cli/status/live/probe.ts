@@ -1,6 +1,7 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
 import type { AccountFlags } from "../../outscale/access/account-settings";
 import type { AwsApi } from "../../../provider/aws/api/calls";
+import { EncryptedOutput } from "../../../provider/engine/exported-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import type { Finding } from "../report";
@@ -104,9 +105,6 @@ export async function joinParts(parts: Promise<Part>[], unchanged: string, remed
     await Promise.all(parts);
     return verdict;
 }
-
-/** A check needs an output that only an export with its secrets has. */
-export class EncryptedOutput extends PortcullisError {}
 
 export function markSecretNeed(error: unknown): Pick<Verdict, "needsSecrets"> {
     return error instanceof EncryptedOutput ? { needsSecrets: true } : {};
