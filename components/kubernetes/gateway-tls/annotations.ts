@@ -10,7 +10,9 @@ const ISSUER_KEYS = ["issuer", "cluster-issuer", "issuer-kind", "issuer-group"];
 /** Lists the listeners for which cert-manager (1.21 or later) issues no certificate. */
 const IGNORE_KEY = "ignore-tls-listeners";
 
-export const TAKEOVER_PAGE = `"Certificates from annotations" in ${locatePage("docs/operate/gateway.md")}`;
+export function locateTakeoverSteps(): string {
+    return `"Certificates from annotations" in ${locatePage("docs/operate/gateway.md")}`;
+}
 
 /** Returns the issuer from which cert-manager gets a listener's certificate because of the annotations, if any. */
 export function readAnnotatedIssuer(annotations: Annotations, listener: string): Issuer | undefined {
@@ -32,5 +34,5 @@ function explainKey(key: string): string {
         return "With this annotation, cert-manager would create its own certificates for the listeners' secrets. Remove it, and set `issuer`.";
     if (key === IGNORE_KEY)
         return "This annotation does not keep a certificate from being issued. Remove it, and set tls.ownCertificate on those listeners.";
-    return `cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to \`certificates\`: see ${TAKEOVER_PAGE}.`;
+    return `cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to \`certificates\`: see ${locateTakeoverSteps()}.`;
 }

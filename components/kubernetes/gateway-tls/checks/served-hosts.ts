@@ -5,7 +5,7 @@ import { formatDisownCommand, UPSERT } from "../../../shared/cluster/conflicts";
 import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
 import { certificateCovers, listenerAccepts } from "../../api/names";
 import { getAcmeIssuerName } from "../../cert-issuers/acme";
-import { readAnnotatedIssuer, TAKEOVER_PAGE } from "../annotations";
+import { readAnnotatedIssuer, locateTakeoverSteps } from "../annotations";
 import type { GatewayPlan } from "../plan";
 import {
     certificateSchema,
@@ -122,7 +122,7 @@ export function reviewAnnotatedSecrets(
         `certificate ${[...new Set(names)].join(" ")} -n ${metadata.namespace}`;
     const taken = secrets.filter((secret) => !overwrites && Object.hasOwn(certificates, secret));
     const left = secrets.filter((secret) => !Object.hasOwn(certificates, secret));
-    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`${formatDisownCommand(target(taken))}\`, and then one update with ${UPSERT}. Change nothing else in that update. See ${TAKEOVER_PAGE}.`;
+    const reason = `The deployed Gateway has certificates from its annotations, which this stack must take over. Run \`${formatDisownCommand(target(taken))}\`, and then one update with ${UPSERT}. Change nothing else in that update. See ${locateTakeoverSteps()}.`;
     const warning = `cert-manager goes on renewing the certificates from the Gateway's annotations, outside this component. After the update, run \`kubectl delete ${target(left)}\` once no Gateway or pod needs those renewals, and before you put your own certificate into such a secret.`;
     return {
         failures: taken.length > 0 ? [{ property: "listeners", reason }] : [],
@@ -155,7 +155,7 @@ export function reviewServedHosts(
     // Such a move needs no change of the program, so a warning would be too little.
     const checkAnnotated = (move: Move): string | undefined => {
         const problem = move.from.isAnnotated && move.to.issuer !== undefined ? checkSecret(move) : undefined;
-        return problem && `${problem} Or keep today's secret: see ${TAKEOVER_PAGE}.`;
+        return problem && `${problem} Or keep today's secret: see ${locateTakeoverSteps()}.`;
     };
     // A name that has left the arguments is not masked with them.
     const hadSecrets = deployed.some(({ secretNames }) => secretNames?.includes("spec"));
