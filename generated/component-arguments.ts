@@ -1,6 +1,7 @@
 /* oxlint-disable max-lines */
 /** The arguments of each component. Written by `npm run reference` from their types; not to be changed by hand. */
 import type { ArgumentSpecs } from "../components/shared/arguments/description";
+import { spellArgument } from "../provider/shared/text/naming";
 
 export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
     AccountMfa: {
@@ -18,7 +19,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 renewBefore: { kind: "text" },
                 privateKeyFile: {
                     plain: true,
-                    remedy: 'Give { path: "authority-{generation}.pem", passphraseVariable: "KEY_PASSPHRASE" }, or leave it out.',
+                    remedy: `Give { ${spellArgument("path")}: "authority-{generation}.pem", ${spellArgument("passphraseVariable")}: "KEY_PASSPHRASE" }, or leave it out.`,
                     kind: "object",
                     of: {
                         path: {
@@ -172,7 +173,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     accessKey: {
                         required: true,
                         plain: true,
-                        remedy: "Give the name in accessKeys of the key that it signs with, or { accessKeyId, secretKey }.",
+                        remedy: `Give the name in ${spellArgument("accessKeys")} of the key that it signs with, or { ${spellArgument("accessKeyId")}, ${spellArgument("secretKey")} }.`,
                     },
                     client: { kind: "text", values: ["sdk"] },
                     path: { kind: "text" },
@@ -271,13 +272,13 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 identity: {
                     required: true,
                     plain: true,
-                    remedy: 'Set where the permissions come from: { type: "irsa", oidcProviderArn }, { type: "irsa", roleArn }, { type: "podIdentity", clusterName } or { type: "ambient" }.',
+                    remedy: `Set where the permissions come from: { ${spellArgument("type")}: "irsa", ${spellArgument("oidcProviderArn")} }, { ${spellArgument("type")}: "irsa", ${spellArgument("roleArn")} }, { ${spellArgument("type")}: "podIdentity", ${spellArgument("clusterName")} } or { ${spellArgument("type")}: "ambient" }.`,
                     kind: "object",
                     of: {
                         type: {
                             required: true,
                             plain: true,
-                            remedy: 'Set where the permissions come from: { type: "irsa", oidcProviderArn }, { type: "irsa", roleArn }, { type: "podIdentity", clusterName } or { type: "ambient" }.',
+                            remedy: `Set where the permissions come from: { ${spellArgument("type")}: "irsa", ${spellArgument("oidcProviderArn")} }, { ${spellArgument("type")}: "irsa", ${spellArgument("roleArn")} }, { ${spellArgument("type")}: "podIdentity", ${spellArgument("clusterName")} } or { ${spellArgument("type")}: "ambient" }.`,
                             kind: "text",
                             values: ["irsa", "podIdentity", "ambient"],
                         },
@@ -325,7 +326,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     allowPlainHttp: { plain: true, kind: "boolean" },
                     path: {
                         required: true,
-                        remedy: 'Set it to "<mount>/sign/<role>": VaultPki\'s signPath.',
+                        remedy: `Set it to "<mount>/sign/<role>": VaultPki's ${spellArgument("signPath")}.`,
                         kind: "text",
                     },
                     caBundle: { kind: "text" },
@@ -350,7 +351,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     auth: {
                         required: true,
                         plain: true,
-                        remedy: "Set how cert-manager signs in to Vault: { jwt }, { appRole }, { kubernetes } or { aws }.",
+                        remedy: `Set how cert-manager signs in to Vault: { ${spellArgument("jwt")} }, { ${spellArgument("appRole")} }, { ${spellArgument("kubernetes")} } or { ${spellArgument("aws")} }.`,
                         kind: "object",
                         of: {
                             jwt: {
@@ -377,13 +378,13 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                     mount: { kind: "text" },
                                     roleId: {
                                         required: true,
-                                        remedy: "Set it to the role ID, such as the one in VaultPki's approles.certManager.",
+                                        remedy: `Set it to the role ID, such as the one in VaultPki's ${spellArgument("approles.certManager")}.`,
                                         kind: "text",
                                     },
                                     secretRef: {
                                         required: true,
                                         plain: true,
-                                        remedy: "Set it to the secret with the secret ID: { name, key }.",
+                                        remedy: `Set it to the secret with the secret ID: { ${spellArgument("name")}, ${spellArgument("key")} }.`,
                                         kind: "object",
                                         of: {
                                             name: {
@@ -526,21 +527,21 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         binary: {
             required: true,
             plain: true,
-            remedy: 'Give the location of the server binary: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.',
+            remedy: `Give the location of the server binary: { ${spellArgument("path")}: "/usr/bin/bao" } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
             kind: "object",
             of: {
                 path: { plain: true, kind: "text" },
                 version: { plain: true, kind: "text" },
                 sealPlugin: {
                     plain: true,
-                    remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                    remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                     kind: "object",
                     of: {
                         path: { plain: true, kind: "text" },
                         sha256: {
                             required: true,
                             plain: true,
-                            remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                            remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                             kind: "text",
                         },
                         url: { plain: true, kind: "text" },
@@ -560,7 +561,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         image: {
             plain: true,
-            remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
+            remedy: `Give the machine image: { ${spellArgument("ubuntu")}, ${spellArgument("serial")} } for Canonical's, { ${spellArgument("owner")}, ${spellArgument("name")} } to search for it, or { ${spellArgument("id")} }.`,
             kind: "object",
             of: {
                 owner: { kind: "text" },
@@ -587,7 +588,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         clients: {
             required: true,
             plain: true,
-            remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
+            remedy: `Give the networks or security groups that may call the API: { ${spellArgument("cidrs")}: ["10.0.0.0/16"] } or { ${spellArgument("securityGroups")} }.`,
             kind: "object",
             of: {
                 cidrs: { kind: "list", each: { kind: "text" } },
@@ -644,7 +645,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         roles: {
             required: true,
             plain: true,
-            remedy: "Add at least one role under its name, for example { deployer: { managedPolicies: { … } } }.",
+            remedy: `Add at least one role under its name, for example { deployer: { ${spellArgument("managedPolicies")}: { … } } }.`,
             kind: "table",
             each: {
                 kind: "object",
@@ -711,7 +712,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         issuer: {
             required: true,
             plain: true,
-            remedy: "Set it to one of the issuers of CertIssuers, or to { name, kind }.",
+            remedy: `Set it to one of the issuers of CertIssuers, or to { ${spellArgument("name")}, ${spellArgument("kind")} }.`,
             kind: "object",
             of: {
                 name: {
@@ -757,7 +758,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         listeners: {
             required: true,
             plain: true,
-            remedy: "Set it to a list of { name, hostname }.",
+            remedy: `Set it to a list of { ${spellArgument("name")}, ${spellArgument("hostname")} }.`,
             kind: "list",
             each: {
                 kind: "object",
@@ -888,7 +889,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     hostnames: { kind: "list", each: { kind: "text" } },
                     rules: {
                         required: true,
-                        remedy: "Set it to a list of { service, port }.",
+                        remedy: `Set it to a list of { ${spellArgument("service")}, ${spellArgument("port")} }.`,
                         kind: "list",
                         each: {
                             kind: "object",
@@ -972,7 +973,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         hsmCount: { plain: true },
         clientSecurityGroupIds: {
             plain: true,
-            remedy: "Use security group IDs by names of your choice, such as { runner: group.id }, or remove it.",
+            remedy: `Use security group IDs by names of your choice, such as { runner: ${spellArgument("group.id")} }, or remove it.`,
             kind: "table",
             each: { kind: "text" },
         },
@@ -1017,7 +1018,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         intermediate: {
             required: true,
             plain: true,
-            remedy: "Say where the intermediate's key is kept: { privateKeyFile: { path, passphraseVariable } }, or { request } for a key that is elsewhere.",
+            remedy: `Say where the intermediate's key is kept: { ${spellArgument("privateKeyFile")}: { ${spellArgument("path")}, ${spellArgument("passphraseVariable")} } }, or { ${spellArgument("request")} } for a key that is elsewhere.`,
             kind: "object",
             of: {
                 commonName: { plain: true, kind: "text" },
@@ -1051,7 +1052,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         server: {
             required: true,
             plain: true,
-            remedy: 'Give the names for Vault\'s certificate: { dnsNames: ["vault.priv.example.org"] }.',
+            remedy: `Give the names for Vault's certificate: { ${spellArgument("dnsNames")}: ["vault.priv.example.org"] }.`,
             kind: "object",
             of: {
                 dnsNames: {
@@ -1131,7 +1132,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         administrators: {
             required: true,
             plain: true,
-            remedy: 'Give a list such as [{ name: "alice", certificateFile: "alice.pem" }].',
+            remedy: `Give a list such as [{ ${spellArgument("name")}: "alice", ${spellArgument("certificateFile")}: "alice.pem" }].`,
             kind: "list",
             each: {
                 kind: "object",
@@ -1253,7 +1254,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 adopt: { plain: true, kind: "boolean" },
                 image: {
                     plain: true,
-                    remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
+                    remedy: `Give the machine image: { ${spellArgument("ubuntu")}, ${spellArgument("serial")} } for Canonical's, { ${spellArgument("owner")}, ${spellArgument("name")} } to search for it, or { ${spellArgument("id")} }.`,
                     kind: "object",
                     of: {
                         owner: { kind: "text" },
@@ -1285,7 +1286,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 vpcId: { kind: "text" },
                 subnets: {
                     plain: true,
-                    remedy: "Give a list of { id, availabilityZone }, one for each zone, or give only the ids in `subnetIds`.",
+                    remedy: `Give a list of { ${spellArgument("id")}, ${spellArgument("availabilityZone")} }, one for each zone, or give only the ids in \`${spellArgument("subnetIds")}\`.`,
                     kind: "list",
                     each: {
                         kind: "object",
@@ -1334,7 +1335,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 sealUsers: { kind: "list", each: { kind: "text" } },
                 audit: {
                     plain: true,
-                    remedy: 'Give an object, such as { retention: "731d" }, or { enabled: false } to send no log.',
+                    remedy: `Give an object, such as { ${spellArgument("retention")}: "731d" }, or { ${spellArgument("enabled")}: false } to send no log.`,
                     kind: "object",
                     of: {
                         enabled: { plain: true, kind: "boolean" },
@@ -1362,28 +1363,36 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             kind: "object",
             of: {
                 secretsManager: {
-                    remedy: "Give { prefix, region }.",
+                    remedy: `Give { ${spellArgument("prefix")}, ${spellArgument("region")} }.`,
                     kind: "object",
                     of: {
-                        prefix: { required: true, remedy: "Give { prefix, region }.", kind: "text" },
-                        region: { required: true, remedy: "Give { prefix, region }.", kind: "text" },
+                        prefix: {
+                            required: true,
+                            remedy: `Give { ${spellArgument("prefix")}, ${spellArgument("region")} }.`,
+                            kind: "text",
+                        },
+                        region: {
+                            required: true,
+                            remedy: `Give { ${spellArgument("prefix")}, ${spellArgument("region")} }.`,
+                            kind: "text",
+                        },
                         kmsKeyId: { kind: "text" },
                     },
                 },
                 auditDevices: {
-                    remedy: "Give a list of { path, type, options }.",
+                    remedy: `Give a list of { ${spellArgument("path")}, ${spellArgument("type")}, ${spellArgument("options")} }.`,
                     kind: "list",
                     each: {
                         kind: "object",
                         of: {
                             path: {
                                 required: true,
-                                remedy: "Give a list of { path, type, options }.",
+                                remedy: `Give a list of { ${spellArgument("path")}, ${spellArgument("type")}, ${spellArgument("options")} }.`,
                                 kind: "text",
                             },
                             type: {
                                 required: true,
-                                remedy: "Give a list of { path, type, options }.",
+                                remedy: `Give a list of { ${spellArgument("path")}, ${spellArgument("type")}, ${spellArgument("options")} }.`,
                                 kind: "text",
                                 values: ["file", "syslog", "socket"],
                             },
@@ -1462,7 +1471,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 enableAuthMount: { plain: true, kind: "boolean" },
                 certManager: {
                     plain: true,
-                    remedy: 'Give the networks that cert-manager connects from: { boundCidrs: ["10.0.0.0/16"] }.',
+                    remedy: `Give the networks that cert-manager connects from: { ${spellArgument("boundCidrs")}: ["10.0.0.0/16"] }.`,
                     kind: "object",
                     of: {
                         boundCidrs: {
@@ -1559,7 +1568,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                             mount: { plain: true, kind: "text" },
                             issuer: {
                                 required: true,
-                                remedy: "Give the `issuer` that `kubectl get --raw /.well-known/openid-configuration` prints.",
+                                remedy: `Give the \`${spellArgument("issuer")}\` that \`kubectl get --raw /.well-known/openid-configuration\` prints.`,
                                 kind: "text",
                             },
                             caBundle: { kind: "text" },
@@ -1630,21 +1639,21 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         binary: {
             required: true,
             plain: true,
-            remedy: 'Give the location of the server binary: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.',
+            remedy: `Give the location of the server binary: { ${spellArgument("path")}: "/usr/bin/bao" } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
             kind: "object",
             of: {
                 path: { plain: true, kind: "text" },
                 version: { plain: true, kind: "text" },
                 sealPlugin: {
                     plain: true,
-                    remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                    remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                     kind: "object",
                     of: {
                         path: { plain: true, kind: "text" },
                         sha256: {
                             required: true,
                             plain: true,
-                            remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                            remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                             kind: "text",
                         },
                         url: { plain: true, kind: "text" },
@@ -1665,7 +1674,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         clients: {
             required: true,
             plain: true,
-            remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
+            remedy: `Give the networks or security groups that may call the API: { ${spellArgument("cidrs")}: ["10.0.0.0/16"] } or { ${spellArgument("securityGroups")} }.`,
             kind: "object",
             of: {
                 cidrs: { kind: "list", each: { kind: "text" } },
@@ -1711,19 +1720,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         workerTag: {
             plain: true,
-            remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
+            remedy: `Set it to { ${spellArgument("key")}: "TrustSSHCertificates", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
             kind: "object",
             of: {
                 key: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
+                    remedy: `Set it to { ${spellArgument("key")}: "TrustSSHCertificates", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
                     kind: "text",
                 },
                 value: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "TrustSSHCertificates", value: "shop/prod" }, or remove it.',
+                    remedy: `Set it to { ${spellArgument("key")}: "TrustSSHCertificates", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
                     kind: "text",
                 },
             },
@@ -1739,18 +1748,18 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         address: { plain: true, kind: "text", values: ["private", "public"] },
         vpc: {
             plain: true,
-            remedy: "In a VPC, the function needs both subnets and security groups. Set { subnetIds, securityGroupIds }, or remove `vpc`.",
+            remedy: `In a VPC, the function needs both subnets and security groups. Set { ${spellArgument("subnetIds")}, ${spellArgument("securityGroupIds")} }, or remove \`${spellArgument("vpc")}\`.`,
             kind: "object",
             of: {
                 subnetIds: {
                     required: true,
-                    remedy: "In a VPC, the function needs both subnets and security groups. Set { subnetIds, securityGroupIds }, or remove `vpc`.",
+                    remedy: `In a VPC, the function needs both subnets and security groups. Set { ${spellArgument("subnetIds")}, ${spellArgument("securityGroupIds")} }, or remove \`${spellArgument("vpc")}\`.`,
                     kind: "list",
                     each: { kind: "text" },
                 },
                 securityGroupIds: {
                     required: true,
-                    remedy: "In a VPC, the function needs both subnets and security groups. Set { subnetIds, securityGroupIds }, or remove `vpc`.",
+                    remedy: `In a VPC, the function needs both subnets and security groups. Set { ${spellArgument("subnetIds")}, ${spellArgument("securityGroupIds")} }, or remove \`${spellArgument("vpc")}\`.`,
                     kind: "list",
                     each: { kind: "text" },
                 },
@@ -1772,19 +1781,19 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         workerTag: {
             plain: true,
-            remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
+            remedy: `Set it to { ${spellArgument("key")}: "RotateSSHKeys", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
             kind: "object",
             of: {
                 key: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
+                    remedy: `Set it to { ${spellArgument("key")}: "RotateSSHKeys", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
                     kind: "text",
                 },
                 value: {
                     required: true,
                     plain: true,
-                    remedy: 'Set it to { key: "RotateSSHKeys", value: "shop/prod" }, or remove it.',
+                    remedy: `Set it to { ${spellArgument("key")}: "RotateSSHKeys", ${spellArgument("value")}: "shop/prod" }, or remove it.`,
                     kind: "text",
                 },
             },
@@ -1841,7 +1850,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
     TrustBundle: {
         roots: {
             required: true,
-            remedy: "Give the PEM text of the root certificates, such as OfflineAuthority's `roots`.",
+            remedy: `Give the PEM text of the root certificates, such as OfflineAuthority's \`${spellArgument("roots")}\`.`,
             kind: "text",
         },
         configMapName: { plain: true, kind: "text" },
@@ -1920,7 +1929,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 of: {
                     issuer: {
                         required: true,
-                        remedy: "Give the `issuer` that `kubectl get --raw /.well-known/openid-configuration` prints.",
+                        remedy: `Give the \`${spellArgument("issuer")}\` that \`kubectl get --raw /.well-known/openid-configuration\` prints.`,
                         kind: "text",
                     },
                     caBundle: { kind: "text" },
@@ -1928,7 +1937,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                     roles: {
                         required: true,
                         plain: true,
-                        remedy: "Give a role for each service account: { app: { namespace, serviceAccount, policies } }.",
+                        remedy: `Give a role for each service account: { app: { ${spellArgument("namespace")}, ${spellArgument("serviceAccount")}, ${spellArgument("policies")} } }.`,
                         kind: "table",
                         each: {
                             kind: "object",
@@ -2022,7 +2031,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         vault: {
             required: true,
             plain: true,
-            remedy: "Give the connection to Vault: { address, caBundle }.",
+            remedy: `Give the connection to Vault: { ${spellArgument("address")}, ${spellArgument("caBundle")} }.`,
             kind: "object",
             of: {
                 address: {
@@ -2040,7 +2049,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         auth: {
             required: true,
             plain: true,
-            remedy: "Give the login for Vault: { jwt }, { appRole } or { kubernetes }.",
+            remedy: `Give the login for Vault: { ${spellArgument("jwt")} }, { ${spellArgument("appRole")} } or { ${spellArgument("kubernetes")} }.`,
             kind: "object",
             of: {
                 jwt: {
@@ -2067,7 +2076,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         mount: { kind: "text" },
                         secretStore: {
                             plain: true,
-                            remedy: 'Give the store that External Secrets reads: { name: "vault-secrets" }.',
+                            remedy: `Give the store that External Secrets reads: { ${spellArgument("name")}: "vault-secrets" }.`,
                             kind: "object",
                             of: {
                                 name: {
@@ -2247,7 +2256,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 seal: {
                     required: true,
                     plain: true,
-                    remedy: "Give the seal of a restored server: { kmsKeyArn }, from VaultCluster.",
+                    remedy: `Give the seal of a restored server: { ${spellArgument("kmsKeyArn")} }, from VaultCluster.`,
                     kind: "object",
                     of: {
                         kmsKeyArn: {
@@ -2266,7 +2275,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         url: { kind: "text" },
                         sha256: {
                             required: true,
-                            remedy: "Give the SHA-256 of the plugin's binary, as in `binary.sealPlugin` of VaultCluster.",
+                            remedy: `Give the SHA-256 of the plugin's binary, as in \`${spellArgument("binary.sealPlugin")}\` of VaultCluster.`,
                             kind: "text",
                         },
                     },
@@ -2274,7 +2283,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 auth: {
                     required: true,
                     plain: true,
-                    remedy: "Give the login for a restored server: { jwt } or { appRole }, with a role such as VaultPki's drill.",
+                    remedy: `Give the login for a restored server: { ${spellArgument("jwt")} } or { ${spellArgument("appRole")} }, with a role such as VaultPki's drill.`,
                     kind: "object",
                     of: {
                         jwt: {
@@ -2301,7 +2310,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                 mount: { kind: "text" },
                                 secretStore: {
                                     plain: true,
-                                    remedy: 'Give the store that External Secrets reads: { name: "vault-secrets" }.',
+                                    remedy: `Give the store that External Secrets reads: { ${spellArgument("name")}: "vault-secrets" }.`,
                                     kind: "object",
                                     of: {
                                         name: {
@@ -2382,21 +2391,21 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         binary: {
             required: true,
             plain: true,
-            remedy: 'Give the location of the server binary: { path: "/usr/bin/bao" } on the image, or { url, sha256 }.',
+            remedy: `Give the location of the server binary: { ${spellArgument("path")}: "/usr/bin/bao" } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
             kind: "object",
             of: {
                 path: { plain: true, kind: "text" },
                 version: { plain: true, kind: "text" },
                 sealPlugin: {
                     plain: true,
-                    remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                    remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                     kind: "object",
                     of: {
                         path: { plain: true, kind: "text" },
                         sha256: {
                             required: true,
                             plain: true,
-                            remedy: "Give the plugin as { path, sha256 } on the image, or { url, sha256 }.",
+                            remedy: `Give the plugin as { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
                             kind: "text",
                         },
                         url: { plain: true, kind: "text" },
@@ -2430,7 +2439,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         subnets: {
             plain: true,
-            remedy: "Give a list of { id, availabilityZone }, one for each zone, or give only the ids in `subnetIds`.",
+            remedy: `Give a list of { ${spellArgument("id")}, ${spellArgument("availabilityZone")} }, one for each zone, or give only the ids in \`${spellArgument("subnetIds")}\`.`,
             kind: "list",
             each: {
                 kind: "object",
@@ -2449,7 +2458,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         clients: {
             required: true,
             plain: true,
-            remedy: 'Give the networks or security groups that may call the API: { cidrs: ["10.0.0.0/16"] } or { securityGroups }.',
+            remedy: `Give the networks or security groups that may call the API: { ${spellArgument("cidrs")}: ["10.0.0.0/16"] } or { ${spellArgument("securityGroups")} }.`,
             kind: "object",
             of: {
                 cidrs: { kind: "list", each: { kind: "text" } },
@@ -2477,7 +2486,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         onDemandBase: { plain: true },
         image: {
             plain: true,
-            remedy: "Give the machine image: { ubuntu, serial } for Canonical's, { owner, name } to search for it, or { id }.",
+            remedy: `Give the machine image: { ${spellArgument("ubuntu")}, ${spellArgument("serial")} } for Canonical's, { ${spellArgument("owner")}, ${spellArgument("name")} } to search for it, or { ${spellArgument("id")} }.`,
             kind: "object",
             of: {
                 owner: { kind: "text" },
@@ -2508,7 +2517,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         volumeKeyArn: { kind: "text" },
         tls: {
             required: true,
-            remedy: "Give the nodes' TLS files: { certificate, privateKey, authorities }, for example from OfflineAuthority's whenSigned.",
+            remedy: `Give the nodes' TLS files: { ${spellArgument("certificate")}, ${spellArgument("privateKey")}, ${spellArgument("authorities")} }, for example from OfflineAuthority's whenSigned.`,
             kind: "object",
             of: {
                 certificate: { required: true, remedy: "Give the server certificate, PEM.", kind: "text" },
@@ -2537,7 +2546,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         sealUsers: { kind: "list", each: { kind: "text" } },
         audit: {
             plain: true,
-            remedy: 'Give an object, such as { retention: "731d" }, or { enabled: false } to send no log.',
+            remedy: `Give an object, such as { ${spellArgument("retention")}: "731d" }, or { ${spellArgument("enabled")}: false } to send no log.`,
             kind: "object",
             of: {
                 enabled: { plain: true, kind: "boolean" },
@@ -2581,7 +2590,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         nodes: {
             required: true,
-            remedy: "Give the number of nodes, for example `cluster.initialization.nodes`.",
+            remedy: `Give the number of nodes, for example \`${spellArgument("cluster.initialization.nodes")}\`.`,
         },
         certificates: { plain: true, kind: "table", each: { kind: "text" } },
         revocationLists: { plain: true, kind: "table", each: { kind: "text" } },
@@ -2708,7 +2717,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         enableAuthMount: { plain: true, kind: "boolean" },
         certManager: {
             plain: true,
-            remedy: 'Give the networks that cert-manager connects from: { boundCidrs: ["10.0.0.0/16"] }.',
+            remedy: `Give the networks that cert-manager connects from: { ${spellArgument("boundCidrs")}: ["10.0.0.0/16"] }.`,
             kind: "object",
             of: {
                 boundCidrs: {

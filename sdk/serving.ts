@@ -16,21 +16,15 @@ let lastLog = Promise.resolve();
 
 /**
  * Returns the provider for a resource type, and makes this process exit when the Pulumi engine does.
- * @param edit rewrites each message for the user. Default: none
  * @throws PortcullisError if this version of the package has no such type
  */
-export function provider(token: string, edit?: (text: string) => Promise<string>): ResourceProvider {
+export function provider(token: string): ResourceProvider {
     exitWithEngine();
     const entry = Object.hasOwn(registry, token) ? registry[token] : undefined;
     if (entry !== undefined) {
         const { type, connect, explain, completeConfig } = entry;
         const write = (message: LogEntry): Promise<void> =>
-            (lastLog = lastLog.then(async () =>
-                sendLog(getEngineAddress(), {
-                    ...message,
-                    text: (await edit?.(message.text)) ?? message.text,
-                }),
-            ));
+            (lastLog = lastLog.then(() => sendLog(getEngineAddress(), message)));
         return createProvider(type, connect, declared, explain, write, undefined, completeConfig);
     }
     throw new PortcullisError({

@@ -4,6 +4,7 @@ import { checkedText, textField } from "../shared/arguments/fields";
 import { mapOf } from "../shared/arguments/schema";
 import { labelsField } from "./api/fields";
 import type { KubernetesObject, Metadata } from "./api/object";
+import { nameArgument } from "../../provider/shared/text/naming";
 
 export interface AlertRuleArgs {
     /**
@@ -140,7 +141,8 @@ const RESERVED_LABELS: ReadonlySet<string> = new Set([
 const alertLabelField = checkedText((name) => {
     if (!PROMETHEUS_LABEL.test(name) || name.startsWith("__"))
         return "Invalid Prometheus label. Use letters, digits and underscores, and do not start with a digit or two underscores.";
-    if (name === "severity") return "Set `alerts.severity` and `alerts.warningSeverity` instead.";
+    if (name === "severity")
+        return `Set ${nameArgument("alerts.severity")} and ${nameArgument("alerts.warningSeverity")} instead.`;
     return RESERVED_LABELS.has(name)
         ? "This label is reserved: it identifies each alert. Use another name."
         : undefined;

@@ -3,6 +3,7 @@ import type { CustomTimeouts } from "@pulumi/pulumi";
 import { z } from "zod";
 import { tryParseDuration } from "../../provider/shared/duration";
 import { durationBetween } from "../shared/arguments/fields";
+import { nameArgument } from "../../provider/shared/text/naming";
 
 export interface ReadinessArgs {
     /**
@@ -51,7 +52,7 @@ export function describeRetry({ name, namespace = "" }: ObjectRef): string {
 /** Returns the message to log before a wait, because the provider's own error only says that it timed out. */
 export function describeWait(object: ObjectRef, { readyTimeout = DEFAULT_TIMEOUT }: ReadinessArgs): string {
     const retry = object.kind === "Certificate" ? ` ${describeRetry(object)}` : "";
-    return `Waiting up to ${readyTimeout} until the ${object.kind} "${object.name}" is ready. If that fails, \`${formatDescribeCommand(object)}\` says why.${retry} To deploy without waiting, set \`waitForReady: false\`.`;
+    return `Waiting up to ${readyTimeout} until the ${object.kind} "${object.name}" is ready. If that fails, \`${formatDescribeCommand(object)}\` says why.${retry} To deploy without waiting, set ${nameArgument("waitForReady", "false")}.`;
 }
 
 const statusSchema = z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })) });

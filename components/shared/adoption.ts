@@ -8,6 +8,7 @@ import { PortcullisError } from "../../provider/shared/errors";
 import { valueIfKnown } from "./arguments/plain-values";
 import { importChecks } from "./owners/check";
 import { withTransformation } from "./transformations";
+import { quoteArgument } from "../../provider/shared/text/naming";
 
 /** Returns the id of the existing AWS object for a child, or undefined if the child should be created. */
 export type FindId = (child: pulumi.ResourceTransformArgs) => Promise<string | undefined>;
@@ -73,8 +74,7 @@ export async function findRetainedPolicy(
     lookUp: () => Promise<{ readonly policy?: string }>,
 ): Promise<string | undefined> {
     if (!canRunProviders()) return undefined;
-    const remedy =
-        "grant s3:GetBucketPolicy on it. If the name is taken in another account or region, give another `bucketName`.";
+    const remedy = `grant s3:GetBucketPolicy on it. If the name is taken in another account or region, give another ${quoteArgument("bucketName")}.`;
     const question = `whether the bucket ${bucket} exists already`;
     return (await ignoreNotFound(lookUp()).catch(failLookup(question, remedy)))?.policy;
 }

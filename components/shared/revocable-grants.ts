@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { toEngineTypes } from "../../provider/engine/engine-names";
 import { warn } from "./warn";
 import { withTransformation } from "./transformations";
+import { quoteArgument } from "../../provider/shared/text/naming";
 
 /** The types of children that only grant access. They contain no data, and deleting one revokes the access. */
 export const GRANT_TYPES: ReadonlySet<string> = new Set([
@@ -39,7 +40,8 @@ export function withRevocableGrants(
         // The first call is for the component, which has no URN yet. So the warning waits for the first child.
         component ??= resource;
         if (resource === component) return undefined;
-        if (pendingWarning !== undefined) warn(`With \`retainOnDelete\`, ${pendingWarning}`, component);
+        if (pendingWarning !== undefined)
+            warn(`With ${quoteArgument("retainOnDelete")}, ${pendingWarning}`, component);
         pendingWarning = undefined;
         if (!GRANT_TYPES.has(type) || opts.retainOnDelete !== undefined) return undefined;
         return { props, opts: { ...opts, retainOnDelete: false, deletedWith: component } };

@@ -9,15 +9,6 @@ import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { resolveUrn } from "./arguments/plain-values";
 
-type Formatter = (message: string, isTable: boolean) => string;
-
-let formatWarning: Formatter = (message) => message;
-
-/** Sets a formatter for all warnings. The provider plugin uses it to write argument names in, say, Python's style. */
-export function setWarningFormatter(formatter: Formatter): void {
-    formatWarning = formatter;
-}
-
 /** Logs a warning. A failure to deliver it is ignored. */
 export function warn(message: string, component: pulumi.Resource): void {
     log({ severity: "warning", text: message }, component);
@@ -47,8 +38,7 @@ export async function logError(message: string, component?: pulumi.Resource): Pr
  */
 function log(entry: LogEntry, component: pulumi.Resource): void {
     keepRunning(async () => {
-        const masked = maskArguments(entry.text, await listResolvedSecrets(component));
-        const text = formatWarning(masked, entry.severity === "info" && entry.mark !== undefined);
+        const text = maskArguments(entry.text, await listResolvedSecrets(component));
         const deliver = () => send({ ...entry, text }, component);
         const waitsOutside = isInlineProgram() && pulumi.runtime.getEngine() !== undefined;
         await (waitsOutside ? resolveUrn(component.urn).then(deliver) : deliver()).catch(() => undefined);

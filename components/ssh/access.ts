@@ -11,6 +11,7 @@ import { tryParseJson } from "../../provider/shared/json";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedChild } from "../shared/state/find-deployment";
 import type { ArnScope } from "../shared/iam-policies";
+import { nameArgument, quoteArgument } from "../../provider/shared/text/naming";
 
 /** The IAM roles in `callers` or `readers`. */
 export interface Roles {
@@ -49,9 +50,9 @@ export function describeRoleGate(text: RoleGateText, { roles, scope }: Roles): G
             protectBy: ["caller"],
             unknown,
             unchecked: ["who can assume these roles", "what other IAM policies allow or deny"],
-            fix: `keep the old role in \`${argument}\` and add the new one under another label. Deploy, log in with the new role, and only then remove the old one`,
-            briefRecovery: `Add a role to \`${argument}\`, and run \`pulumi up\`.`,
-            recovery: `Add a role to \`${argument}\` and run \`pulumi up\`, or attach the output \`${policyOutput}\` to a role. Neither needs SSH.`,
+            fix: `keep the old role in ${nameArgument(argument)} and add the new one under another label. Deploy, log in with the new role, and only then remove the old one`,
+            briefRecovery: `Add a role to ${nameArgument(argument)}, and run \`pulumi up\`.`,
+            recovery: `Add a role to ${nameArgument(argument)} and run \`pulumi up\`, or attach the output ${nameArgument(policyOutput)} to a role. Neither needs SSH.`,
         },
     ];
 }
@@ -114,7 +115,7 @@ export function buildLoginEntry(login: Login): Entry {
 export const UNCHECKED_ON_WORKERS = ["which machines have the tag", "which users exist on them"];
 
 /** Completes the remedy for a refused login: the old and the new tag cannot both be declared. */
-export const TAG_FIX = "For another `workerTag`, set it on all machines first, and then confirm the change";
+export const TAG_FIX = `For another ${quoteArgument("workerTag")}, set it on all machines first, and then confirm the change`;
 
 /** Parses a deployed child's output that contains JSON. Returns undefined if it does not fit the schema. */
 export function parseJsonOutput<Schema extends z.ZodType>(

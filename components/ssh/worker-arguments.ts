@@ -18,6 +18,7 @@ import {
 import { textField } from "../shared/arguments/fields";
 import { ifKnown, refuseIf, type Refuse } from "../shared/arguments/rules";
 import { mapOf, schemaFor } from "../shared/arguments/schema";
+import { nameArgument, spellArgument } from "../../provider/shared/text/naming";
 
 type Vpc = Record<"subnetIds" | "securityGroupIds", string[]>;
 
@@ -86,12 +87,12 @@ export function checkVpc(refuse: Refuse, vpc: Vpc | undefined, isRequired: boole
     if (vpc === undefined && isRequired)
         refuse(
             "vpc",
-            'Private addresses of workers can only be reached from within their VPC. Set { subnetIds, securityGroupIds }, or address: "public" if sshd is reachable from the internet.',
+            `Private addresses of workers can only be reached from within their VPC. Set { ${spellArgument("subnetIds")}, ${spellArgument("securityGroupIds")} }, or address: "public" if sshd is reachable from the internet.`,
         );
     const lengths = [ifKnown(vpc, "subnetIds")?.length, ifKnown(vpc, "securityGroupIds")?.length];
     if (lengths.includes(0) && (isRequired || lengths.some(Boolean)))
         refuse(
             "vpc",
-            "In a VPC, the function needs both subnets and security groups. Set { subnetIds: […], securityGroupIds: […] }, each with at least one, or remove `vpc`.",
+            `In a VPC, the function needs both subnets and security groups. Set { ${spellArgument("subnetIds")}: […], ${spellArgument("securityGroupIds")}: […] }, each with at least one, or remove ${nameArgument("vpc")}.`,
         );
 }

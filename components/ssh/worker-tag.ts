@@ -11,6 +11,7 @@ import type { DeployedContext } from "../shared/labels";
 import type { DeployedChild } from "../shared/state/find-deployment";
 import { warn } from "../shared/warn";
 import { parseJsonOutput, readDeployedRollouts } from "./access";
+import { nameArgument } from "../../provider/shared/text/naming";
 
 /** The tag of the machines that a component manages. */
 export interface SshWorkerTag {
@@ -27,7 +28,7 @@ export async function chooseWorkerTag(
     if (given !== undefined) return given;
     const own = { key: defaultKey, value: `${pulumi.getProject()}/${pulumi.getStack()}` };
     const children = await readChildren();
-    const reason = `With ${WITHOUT_STATE}, the deployed tag is not known. Set \`workerTag\` to the tag that the workers have.`;
+    const reason = `With ${WITHOUT_STATE}, the deployed tag is not known. Set ${nameArgument("workerTag")} to the tag that the workers have.`;
     if (children.length === 0 && mayGoWithoutState())
         await guard(() => Promise.reject(invalidArgsError(kind, name, [{ property: "workerTag", reason }])));
     const deployed = listDeployedTags(children);
@@ -71,7 +72,7 @@ export function warnOfUnusedTag(
         const tag = parseJsonOutput(unusedTagSchema, text)?.unusedTag;
         if (tag === undefined || readDeployedRollouts(await readChildren()).length > 0) return;
         warn(
-            `No machine has the tag ${tag.key}=${tag.value}, so nobody can log in yet. Give the workers that tag, which needs no further update. Or set \`workerTag\` to a tag that only this stack's machines have.`,
+            `No machine has the tag ${tag.key}=${tag.value}, so nobody can log in yet. Give the workers that tag, which needs no further update. Or set ${nameArgument("workerTag")} to a tag that only this stack's machines have.`,
             parent,
         );
     });

@@ -7,6 +7,7 @@ import { refuseIf } from "../shared/arguments/rules";
 import { checkBundleSize } from "../kubernetes/bundle-size";
 import { toReadablePem } from "../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../provider/pki/chains/trusted-roots";
+import { quoteArgument } from "../../provider/shared/text/naming";
 
 /** Vault's URL. An object that has it also needs `plainHttpRule`. */
 export { originField as addressField } from "./fields";
@@ -15,7 +16,7 @@ export { originField as addressField } from "./fields";
 export const plainHttpRule = refuseIf<{ readonly address?: string; readonly allowPlainHttp?: boolean }>(
     ({ address = "", allowPlainHttp }) => classifyTransport(address) === "exposed" && allowPlainHttp !== true,
     "address",
-    `${PLAIN_HTTP_RISK} Use an https:// address, or accept the risk with \`allowPlainHttp: true\`.`,
+    `${PLAIN_HTTP_RISK} Use an https:// address, or accept the risk with ${quoteArgument("allowPlainHttp", "true")}.`,
 );
 
 export function createCaBundleField(now: Date, options?: { allowsLeaves: boolean }): z.ZodString {

@@ -10,6 +10,7 @@ import type { ReviewRequest } from "../shared/access/review";
 import { OPEN_TO_STRANGERS } from "../shared/access/table";
 import { formatItems } from "../shared/access/text";
 import { locatePage } from "../shared/manual";
+import { nameArgument } from "../shared/text/naming";
 
 /** Pairs of claims and of the patterns for them that the tokens of at most one owner match. */
 type Pins = readonly (readonly [claims: RegExp, patterns: RegExp])[];
@@ -84,7 +85,7 @@ export function findOpenSubjects({
 }
 
 function formatPinning(): string {
-    return `the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in \`claims\`: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}`;
+    return `the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in ${nameArgument("claims")}: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}`;
 }
 
 /** A stranger chooses these freely, or they are not in the token. */

@@ -3,6 +3,7 @@ import { PortcullisError } from "../shared/errors";
 import { shellQuote } from "../shared/text/shell-quote";
 import { parseUrn } from "./engine-names";
 import type { Holding } from "./stack-export";
+import { quoteArgument } from "../shared/text/naming";
 
 const RETAIN = `(.deployment.resources[] | select(.urn | IN($ARGS.positional[]))) += {"retainOnDelete": true, "protect": false}`;
 
@@ -13,7 +14,7 @@ export function heldByOthersError(
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem: `${kind} "${name}" is refused, because other resources of this stack hold its objects or their policies, and would delete them when they are removed:\n${listNames([...holders.keys()])}`,
-        remedy: `If you renamed or moved the component, give it the option \`aliases\`. If it is for another account or Vault, give it the option \`providers\`. Otherwise, remove these resources from the program, and release their objects. ${formatCommands(listReleaseCommands(holders))}`,
+        remedy: `If you renamed or moved the component, give it the option ${quoteArgument("aliases")}. If it is for another account or Vault, give it the option ${quoteArgument("providers")}. Otherwise, remove these resources from the program, and release their objects. ${formatCommands(listReleaseCommands(holders))}`,
     });
 }
 

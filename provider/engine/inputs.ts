@@ -10,6 +10,7 @@ import {
     type Planned,
     type PlannedInputs,
 } from "./resource";
+import { quoteArgument, spellArgument } from "../shared/text/naming";
 
 export function hasUnknown(value: unknown): boolean {
     if (value === UNKNOWN) return true;
@@ -76,8 +77,8 @@ function findMissingOutputs(value: unknown, path: readonly PropertyKey[]): (read
 
 function formatUnknownNameAdvice(name: string, declaredNames: readonly string[]): string {
     const suggestion = suggestName(name, declaredNames);
-    if (suggestion !== undefined) return `Did you mean \`${suggestion}\`?`;
-    return `Remove it, or use one of: ${declaredNames.join(", ")}.`;
+    if (suggestion !== undefined) return `Did you mean ${quoteArgument(suggestion)}?`;
+    return `Remove it, or use one of: ${declaredNames.map(spellArgument).join(", ")}.`;
 }
 
 const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
@@ -99,7 +100,7 @@ export function formatIssue(issue: z.core.$ZodRawIssue): string | undefined {
         const suggestions = issue.keys.flatMap((key) => suggestName(key, declaredNames) ?? []);
         const advice =
             suggestions.length === issue.keys.length
-                ? `Did you mean ${suggestions.map((name) => `\`${name}\``).join(", ")}?`
+                ? `Did you mean ${suggestions.map((name) => quoteArgument(name)).join(", ")}?`
                 : "Remove it, or correct its name.";
         return `It has unknown properties: ${issue.keys.map((key) => `"${key}"`).join(", ")}. ${advice}`;
     }

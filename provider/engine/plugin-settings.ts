@@ -37,10 +37,3 @@ export const PLUGIN_SETTINGS: Readonly<Record<string, PluginSetting>> = {
             "File with the CA certificates that verify Vault's server certificate, PEM. Default: VAULT_CACERT.",
     },
 };
-
-/** Rewrites keys such as `outscale:region` in a message to `portcullis:region`, the form that the plugin reads. */
-export function toPluginSettingNames(text: string): string {
-    return text.replace(/\b\w+:(\w+)/g, (key, name: string) =>
-        PLUGIN_SETTINGS[name]?.key === key ? `portcullis:${name}` : key,
-    );
-}

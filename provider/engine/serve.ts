@@ -37,7 +37,7 @@ import { stabilizeInputs } from "./stable-inputs";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
 import { fromEngine, toEngine } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
-import { getNaming, nameProperty, withNaming, type Naming } from "../shared/text/naming";
+import { getNaming, nameProperty, quoteArgument, withNaming, type Naming } from "../shared/text/naming";
 
 export type { ReadConfig } from "./resource";
 
@@ -266,7 +266,7 @@ function notImportableError(token: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `Resources of type portcullis:${token} cannot be imported.`,
-        remedy: "Declare the resource and run `pulumi up`. The type's reference page explains how to adopt an existing object (`adopt`).",
+        remedy: `Declare the resource and run \`pulumi up\`. The type's reference page explains how to adopt an existing object (${quoteArgument("adopt")}).`,
     });
 }
 

@@ -1,5 +1,6 @@
 /** Finds an existing OUTSCALE access rule or CA that a new resource should reuse instead of creating a duplicate. */
 import { PortcullisError } from "../shared/errors";
+import { nameArgument } from "../shared/text/naming";
 
 export interface ReuseSearch<T> {
     readonly inputs: { readonly adopt: boolean; readonly adoptId?: string | undefined };
@@ -52,6 +53,6 @@ export function findReusableObject<T>(search: ReuseSearch<T>): ReusableObject<T>
         code: "AmbiguousMatch",
         property: "adopt",
         problem: `Cannot choose ${phrases.kind} to adopt: ${[first, ...others].map(getId).join(", ")} have ${phrases.alike}.`,
-        remedy: "Set `adoptId` to the one to take over.",
+        remedy: `Set ${nameArgument("adoptId")} to the one to take over.`,
     });
 }

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { findKeyPairProblem } from "../pki/x509/keys";
 import { isRange } from "../shared/ranges";
 import { readSingleCertificate } from "../pki/x509/file-formats";
+import { quoteArgument } from "../shared/text/naming";
 
 /** A PEM certificate, normalised so that white space and surrounding text never cause a diff. */
 export const pemSchema = z.string().transform((text, context) => {
@@ -38,7 +39,7 @@ export const identitySchema = z
     })
     .refine(
         (identity) => identity.sourceIp !== undefined || identity.certificatePem !== undefined,
-        "Set the address that the identity calls from (`sourceIp`), or its client certificate (`certificatePem`).",
+        `Set the address that the identity calls from (${quoteArgument("sourceIp")}), or its client certificate (${quoteArgument("certificatePem")}).`,
     );
 
 /** The values of `protectionFields` for a resource that has just been imported. */

@@ -3,6 +3,7 @@ import { createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { requireKeyFile, readKeyFile, writeKeyFile, type KeyFile } from "./key-file";
 import { generatePrivateKey, detectKeyAlgorithm, type KeyAlgorithm } from "./x509/keys";
 import { invalidInput } from "../shared/errors";
+import { spellArgument } from "../shared/text/naming";
 
 /** The input property that errors are reported for. */
 const PROPERTY = "privateKeyFile";
@@ -26,8 +27,8 @@ function requireAlgorithm(key: string, algorithm: KeyAlgorithm, file: KeyFile): 
     if (actualAlgorithm === algorithm) return key;
     throw invalidInput(
         PROPERTY,
-        `The key in ${file.path} is ${actualAlgorithm}, but keyAlgorithm is ${algorithm}. The file is never overwritten.`,
-        "Give a path where no file exists yet, or set keyAlgorithm to match the key.",
+        `The key in ${file.path} is ${actualAlgorithm}, but ${spellArgument("keyAlgorithm")} is ${algorithm}. The file is never overwritten.`,
+        `Give a path where no file exists yet, or set ${spellArgument("keyAlgorithm")} to match the key.`,
     );
 }
 

@@ -17,6 +17,7 @@ import {
     DURATION_COMPARATORS,
     type CertificateDetails,
 } from "./renewal-timing";
+import { quoteArgument } from "../shared/text/naming";
 
 export interface CertificateAuthorityInputs {
     /** 1 to 64 characters. Changing it replaces the CA. */
@@ -153,8 +154,8 @@ function findPermanenceFailures(
         property,
         reason:
             "The change would create a new CA, and the old CA's certificates would be rejected. Restore " +
-            "the old value. In AccountMfa, raise `authority.generation` instead. That rotates to a new CA, which gets the new value. " +
-            "Elsewhere, declare a second CA beside this one, or set `permanent: false` if you mean it.",
+            `the old value. In AccountMfa, raise ${quoteArgument("authority.generation")} instead. That rotates to a new CA, which gets the new value. ` +
+            `Elsewhere, declare a second CA beside this one, or set ${quoteArgument("permanent", "false")} if you mean it.`,
     }));
 }
 

@@ -19,6 +19,7 @@ import { createCsr } from "./offline/create-csr";
 import { parseCertificate } from "./x509/parsed-certificate";
 import { readStoredPublicKey } from "./x509/request";
 import { readSingleCertificate } from "./x509/file-formats";
+import { spellArgument } from "../shared/text/naming";
 
 /** The roles that a CSR can be for: an intermediate CA, an issuing CA below it, or a TLS server. */
 export const REQUESTED_TIERS = ["intermediate", "issuer", "server"] as const;
@@ -182,7 +183,7 @@ function findTierFailures(planned: PlannedInputs<CertificateRequestInputs>): rea
         value === undefined ? [] : [{ property, reason }];
     if (tier !== "server") {
         const serverOnly = "Only a server certificate can have DNS names and IP addresses. Remove them.";
-        const needsDomains = "IP ranges have no effect without DNS domains. Add permittedDnsDomains.";
+        const needsDomains = `IP ranges have no effect without DNS domains. Add ${spellArgument("permittedDnsDomains")}.`;
         return [
             ...failIfSet("dnsNames", dnsNames, serverOnly),
             ...failIfSet("ipAddresses", ipAddresses, serverOnly),

@@ -39,6 +39,7 @@ import { mergeHistories, type CertificateList } from "./clients/history";
 import { hasUnlistedCertificates } from "./clients/stored-clients";
 import { isConfirmed } from "./valid-certificates";
 import { readSingleCertificate } from "./x509/file-formats";
+import { spellArgument } from "../shared/text/naming";
 
 export interface ClientCertificateInputs {
     /** The subject's common name, used verbatim: 1 to 64 characters. */
@@ -313,10 +314,13 @@ function findCrossFieldFailures(
         inputs;
     const addFailure = (property: string, reason: string) => failures.push({ property, reason });
     if (authorityPrivateKeyPem === undefined && authorityKeyFile === undefined) {
-        const reason = "The CA's key is missing. Give it here or as authorityKeyFile.";
+        const reason = `The CA's key is missing. Give it here or as ${spellArgument("authorityKeyFile")}.`;
         if (isNew) addFailure("authorityPrivateKeyPem", reason);
     } else if (authorityPrivateKeyPem !== undefined && authorityKeyFile !== undefined) {
-        addFailure("authorityKeyFile", "Cannot be combined with authorityPrivateKeyPem. Remove one of them.");
+        addFailure(
+            "authorityKeyFile",
+            `Cannot be combined with ${spellArgument("authorityPrivateKeyPem")}. Remove one of them.`,
+        );
     } else if (
         isKnown<string>(authorityCertificatePem) &&
         authorityPrivateKeyPem !== undefined &&
@@ -331,7 +335,7 @@ function findCrossFieldFailures(
     if (csrPem !== undefined && keyAlgorithm !== undefined) {
         addFailure(
             "keyAlgorithm",
-            "Cannot be combined with csrPem, which already has a key. Remove one of them.",
+            `Cannot be combined with ${spellArgument("csrPem")}, which already has a key. Remove one of them.`,
         );
     }
     return failures;

@@ -5,6 +5,7 @@ import { PortcullisError } from "../shared/errors";
 import { isKnown } from "../engine/inputs";
 import type { CheckFailure, Planned } from "../engine/resource";
 import { isTokenUri, KEY_ALGORITHMS } from "./x509/keys";
+import { spellArgument } from "../shared/text/naming";
 
 /** Builds the schema of a subject name: at most 64 characters (RFC 5280), without any that verifiers disagree on. */
 export function nameSchema(label: string) {
@@ -37,7 +38,7 @@ export const keyFileSchema = z.strictObject(
             }),
     },
     {
-        error: "Give the key file as { path, passphraseVariable }, without other properties.",
+        error: `Give the key file as { ${spellArgument("path")}, ${spellArgument("passphraseVariable")} }, without other properties.`,
     },
 );
 

@@ -13,6 +13,7 @@ import { parseCertificate } from "./x509/parsed-certificate";
 import { invalidInput } from "../shared/errors";
 import { readCertificateDetails, type CertificateDetails } from "./renewal-timing";
 import { readRequestPublicKey } from "./x509/request";
+import { spellArgument } from "../shared/text/naming";
 
 export interface IssueOptions {
     readonly authorityCertificatePem: string;
@@ -55,7 +56,7 @@ export async function issueClientCertificate(options: IssueOptions, now: Date): 
         throw invalidInput(
             "authorityCertificatePem",
             `The issued certificate would not be accepted. ${reason ?? "Its common name is not the requested one."}`,
-            "Use another CA, or another commonName.",
+            `Use another CA, or another ${spellArgument("commonName")}.`,
         );
     }
     return {

@@ -6,6 +6,7 @@ import { errorCode } from "../shared/error-code";
 import { decryptPrivateKey, encryptPrivateKey } from "./x509/keys";
 import { readFileTextAsync } from "../shared/input/file-text";
 import { LIMITS } from "../shared/input/limits";
+import { quoteArgument, spellArgument } from "../shared/text/naming";
 
 /** The location of an AES-256 encrypted private key, and of its passphrase. */
 export interface KeyFile {
@@ -41,8 +42,8 @@ export async function requireKeyFile(file: KeyFile, property: string): Promise<s
         `${property}.path`,
         `The key file ${file.path} does not exist.`,
         `Mount or restore the file, or correct the path, and run this update again with ${file.passphraseVariable} set. ` +
-            "If only a renewal needs the key, a shorter `renewBefore` postpones it. " +
-            "A lost key cannot be recreated: change to a new CA (in AccountMfa, raise `authority.generation`).",
+            `If only a renewal needs the key, a shorter ${quoteArgument("renewBefore")} postpones it. ` +
+            `A lost key cannot be recreated: change to a new CA (in AccountMfa, raise ${quoteArgument("authority.generation")}).`,
     );
 }
 
@@ -95,7 +96,7 @@ function readPassphrase(file: KeyFile, property: string): string {
     if (passphrase !== undefined && passphrase !== "") return passphrase;
     throw new PortcullisError({
         code: "InvalidConfiguration",
-        problem: `${property}.passphraseVariable: The environment variable ${file.passphraseVariable} is not set.`,
+        problem: `${spellArgument(`${property}.passphraseVariable`)}: The environment variable ${file.passphraseVariable} is not set.`,
         remedy: "Set it to the passphrase of the key file, in the environment where you run pulumi.",
         property: `${property}.passphraseVariable`,
     });

@@ -1,6 +1,7 @@
 /** Parses durations such as "365d" and "8h" into milliseconds, and formats them. */
 import { z } from "zod";
 import { PortcullisError } from "./errors";
+import { spellArgument } from "./text/naming";
 
 /** The milliseconds in a day, an hour, a minute and a second, in the order of `PATTERN`'s groups. */
 const UNIT_MS = [86_400_000, 3_600_000, 60_000, 1_000] as const;
@@ -49,7 +50,7 @@ export function parseDuration(text: string, property?: string): number {
     if (milliseconds !== undefined) return milliseconds;
     throw new PortcullisError({
         code: "InvalidInput",
-        problem: `Invalid duration ${JSON.stringify(text.slice(0, 40))}${property === undefined ? "" : ` for ${property}`}.`,
+        problem: `Invalid duration ${JSON.stringify(text.slice(0, 40))}${property === undefined ? "" : ` for ${spellArgument(property)}`}.`,
         remedy: `Use ${DURATION_FORMAT}.`,
         ...(property === undefined ? {} : { property }),
     });

@@ -5,7 +5,6 @@ import type { ConstructRequest, ConstructResponse } from "@pulumi/pulumi/proto/p
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { recaseMessage } from "./responses";
 import { grpc } from "./protocol";
 import { containsOutput } from "./values";
 
@@ -31,11 +30,7 @@ export function createComponentHandlers(
                     client.construct(request, (error, response) => {
                         if (error === null) callback(null, response);
                         else if (error.code === grpc.status.UNAVAILABLE) callback(HOST_EXITED_ERROR);
-                        // Convert argument names in the error to the casing of the user's language, such as snake_case.
-                        else
-                            void recaseMessage(error.details, request).then((details) => {
-                                callback({ code: error.code, metadata: error.metadata, details });
-                            });
+                        else callback({ code: error.code, metadata: error.metadata, details: error.details });
                     });
                 },
                 (error: unknown) => {

@@ -9,6 +9,7 @@ import {
 } from "../../components/shared/arguments/unwrapped-secrets";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { getNetworkAddress, isRange } from "../../provider/shared/ranges";
+import { quoteArgument } from "../../provider/shared/text/naming";
 
 export type ComponentClass = new (
     name: string,
@@ -37,7 +38,7 @@ export function constructComponent(
             if (opts.parent === undefined || !quotesSecret(childName.replace(name, ""), [secret])) continue;
             unreportedSecrets.delete(argumentPath);
             warn(
-                `\`${argumentPath}\` is secret, but it is part of the name of a resource, which Pulumi does not encrypt. Use a value that need not be secret.`,
+                `${quoteArgument(argumentPath)} is secret, but it is part of the name of a resource, which Pulumi does not encrypt. Use a value that need not be secret.`,
                 opts.parent,
             );
         }

@@ -1,4 +1,5 @@
 /** Runs as a child process of the Pulumi plugin, and constructs components for programs in other languages. */
+import "./language";
 import * as pulumi from "@pulumi/pulumi";
 import { main, type Provider } from "@pulumi/pulumi/provider";
 import { markPluginProcess } from "../../provider/engine/classes/plugin";
@@ -7,7 +8,7 @@ import { exitWithEngine } from "../serving";
 import { isSigned, resolveArgs } from "./arguments";
 import { constructComponent, type ComponentClass } from "./construct";
 import { findEmptyEntries } from "./empty-entries";
-import { installMessageRewriting } from "./host-messages";
+import { hideStackTraces } from "./host-errors";
 import { readProject } from "./project";
 import { readGeneratedSchema, VERSION, WHEN_SIGNED } from "./schema";
 import { COMPONENTS } from "../../provider/catalogue";
@@ -39,13 +40,13 @@ const provider: Provider = {
         if (componentClass === undefined)
             throw new Error(`No module of pulumi-portcullis exports ${componentName}.`);
         const resolved = await resolveArgs(schema, type, name, args);
-        await installMessageRewriting(resolved.args);
         const { component, getOutputs } = constructComponent(componentClass, name, resolved, options);
         return { urn: component.urn, state: getOutputs(Object.keys(componentSchema.properties)) };
     },
 };
 
 markPluginProcess();
+hideStackTraces();
 const [engineAddress] = process.argv.slice(2);
 if (engineAddress !== undefined) exitWithEngine(Number(engineAddress.split(":")[1]));
 void main(provider, process.argv.slice(2));

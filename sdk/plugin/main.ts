@@ -1,4 +1,5 @@
 /** Starts the plugin `pulumi-resource-portcullis`, a gRPC server for all resources and components in every language. */
+import "./language";
 import type { UntypedServiceImplementation } from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import * as messages from "@pulumi/pulumi/proto/provider_pb";
@@ -8,7 +9,6 @@ import { cancelWaits, exitWithEngine, provider } from "../serving";
 import { unaryHandler } from "./responses";
 import { createComponentHandlers } from "./components";
 import { createConfiguration } from "./configuration";
-import { loadProjectRecaser } from "./project-recaser";
 import { Empty, grpc } from "./protocol";
 import { getTypeDeclaration, parseUrn, createResourceHandlers } from "./resources";
 import { sendLog, setRootResource } from "../../provider/engine/classes/root-resource";
@@ -24,11 +24,7 @@ const providersByToken = new Map<string, Promise<ResourceProvider>>();
 
 /** Creates the provider for a type token. All resources of the type share it, and so share its in-memory data. */
 async function createConfiguredProvider(token: string): Promise<ResourceProvider> {
-    // Spell argument names as the program's language does, such as `dns_names` in Python.
-    const typeProvider = provider(token, async (text) => {
-        const recaser = await loadProjectRecaser();
-        return text.replaceAll(/.+/g, (line) => recaser.recaseLogLine(line));
-    });
+    const typeProvider = provider(token);
     await typeProvider.configure({ config: configuration });
     return typeProvider;
 }

@@ -3,20 +3,41 @@
  * output, and `remedy` is the advice in error messages. `of` holds an object's properties, `either` a union's variants,
  * and `each` the entries of a list or map ("table").
  */
+import { findArgumentNames } from "./argument-names";
 import type { ComponentInfo } from "./components";
 import type { Argument, Shape } from "./shape";
 
 /** Returns the text of generated/component-arguments.ts, which components/shared/arguments/validate-args.ts imports. */
-export function renderArgumentSpecs(components: readonly ComponentInfo[]): string {
+export function renderArgumentSpecs(
+    components: readonly ComponentInfo[],
+    names: ReadonlySet<string>,
+): string {
     const specs = Object.fromEntries(components.map(({ name, arguments: args }) => [name, buildSpecs(args)]));
+    const code = JSON.stringify(specs).replaceAll(/(?<="remedy":)"(?:[^"\\]|\\.)*"/g, (literal) =>
+        renderRemedy(String(JSON.parse(literal)), names),
+    );
     return [
         "/* oxlint-disable max-lines */",
         "/** The arguments of each component. Written by `npm run reference` from their types; not to be changed by hand. */",
         'import type { ArgumentSpecs } from "../components/shared/arguments/description";',
+        'import { spellArgument } from "../provider/shared/text/naming";',
         "",
-        `export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = ${JSON.stringify(specs)};`,
+        `export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = ${code};`,
         "",
     ].join("\n");
+}
+
+/** Returns an expression in which each argument's name is spelt for the program's language. */
+function renderRemedy(remedy: string, names: ReadonlySet<string>): string {
+    const found = findArgumentNames(remedy, names);
+    if (found.length === 0) return JSON.stringify(remedy);
+    const escape = (text: string): string => text.replaceAll(/[\\`]|\$\{/g, "\\$&");
+    let [template, end] = ["", 0];
+    for (const { 0: name, index } of found) {
+        template += `${escape(remedy.slice(end, index))}\${spellArgument("${name}")}`;
+        end = index + name.length;
+    }
+    return `\`${template}${escape(remedy.slice(end))}\``;
 }
 
 /** Builds the specs of an object's properties. A required property without a `@remedy` inherits `parentRemedy`. */

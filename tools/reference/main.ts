@@ -5,6 +5,8 @@ import { dirname, join, resolve } from "node:path";
 import { readCommands, renderCommandPage, renderExitCodesPage } from "./command-pages";
 import { renderLimitsPage } from "./limits-page";
 import { readComponents } from "./components";
+import type { Schema } from "../../sdk/plugin/schema";
+import { listPropertyNames } from "./argument-names";
 import { renderArgumentSpecs } from "./argument-specs";
 import { NOTES_MARKER, toPageFileName, renderIndexPage, renderComponentPage } from "./pages";
 import { renderResourcePage } from "./resource-pages";
@@ -33,9 +35,12 @@ export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string>
             readFileSync(join(root, TOPICS_FOLDER, name), "utf8"),
         ]),
     );
+    const schema = renderPackageSchema(sources, components, resources);
+    // The cast is safe: the line above has rendered a schema.
+    const names = listPropertyNames(JSON.parse(schema) as Schema);
     const files = [
-        ["generated/component-arguments.ts", renderArgumentSpecs(components)],
-        [SCHEMA_FILE, renderPackageSchema(sources, components, resources)],
+        ["generated/component-arguments.ts", renderArgumentSpecs(components, names)],
+        [SCHEMA_FILE, schema],
         [`${PAGES_FOLDER}/README.md`, renderIndexPage(components, importableResources, commands, topics)],
         [`${PAGES_FOLDER}/exit-codes.md`, renderExitCodesPage(commands)],
         [`${PAGES_FOLDER}/limits.md`, renderLimitsPage()],

@@ -12,6 +12,7 @@ import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/sha
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** The identity provider in IAM. */
 export type TrustedProvider =
@@ -88,7 +89,7 @@ export function describeGate(
         ],
         fix: isOidc
             ? "add the new subject, client ID or role beside the old one, deploy, and sign in with it before you remove the old one. For a new issuer, add a second FederatedCredentials with other role names."
-            : "check that `saml.metadata` is from the right identity provider. Keep an old signing key in `saml.formerMetadata`, and a role's old name in `formerNames`, until the new one works. For a new provider, add a second FederatedCredentials with other role names.",
+            : `check that ${nameArgument("saml.metadata")} is from the right identity provider. Keep an old signing key in ${nameArgument("saml.formerMetadata")}, and a role's old name in ${nameArgument("formerNames")}, until the new one works. For a new provider, add a second FederatedCredentials with other role names.`,
         briefRecovery: "Deploy the last good program as a break-glass identity or root.",
         recovery:
             "Sign in without the identity provider, as a break-glass identity or the account's root user, and deploy the last program that worked.",

@@ -21,6 +21,7 @@ import {
 import type { Existing } from "./existing";
 import { addDeployedRights, readInlinePolicies } from "./rights";
 import { listKnownTexts } from "./trust";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 type Policies = Readonly<Record<string, unknown>>;
 
@@ -161,8 +162,8 @@ export function listAdoptionWarnings(
             listLostTags(tags, properties.tagsAll ?? properties.tags ?? {}).length === 0 ? "" : "tags",
         ]);
         names.delete("");
-        const list = [...names].sort().map((argument) => `\`${argument}\``);
+        const list = [...names].sort().map((argument) => nameArgument(argument));
         if (list.length === 0) return [];
-        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has \`adopt\`, the role stays as it is, and such arguments have no effect. After this deployment, a preview without \`adopt\` shows each difference.`;
+        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`;
     });
 }

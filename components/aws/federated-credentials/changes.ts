@@ -35,15 +35,15 @@ import {
 } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
 import { selectTrust, type PartlyKnownTrust } from "./trust";
+import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 
-const OVERRIDE_HINT = "If this change is intended, set `deletionProtection: false` for this deployment.";
-const SECRET_ISSUER =
-    "`oidc.issuer` is secret, but it is part of the provider's ID, which Pulumi does not encrypt. Use a value that need not be secret.";
+const OVERRIDE_HINT = `If this change is intended, set ${quoteArgument("deletionProtection", "false")} for this deployment.`;
+const SECRET_ISSUER = `${quoteArgument("oidc.issuer")} is secret, but it is part of the provider's ID, which Pulumi does not encrypt. Use a value that need not be secret.`;
 
 const BREAK_GLASS = {
     read: readList(),
     may: "create long-lived keys in spite of the guard",
-    fix: "keep today's identity in `guard.breakGlass`, add the new one, and deploy. Remove the old one in a later deployment, once the new one has signed in",
+    fix: `keep today's identity in ${quoteArgument("guard.breakGlass")}, add the new one, and deploy. Remove the old one in a later deployment, once the new one has signed in`,
     isLate: true,
 };
 
@@ -111,14 +111,14 @@ function checkExistingProvider(
         const isFinal = isPlain(oidc?.existingArn) || !pulumi.runtime.isDryRun();
         return (isFinal ? listMissingClients(existing.provider, provider) : []).map((id) => ({
             property: "oidc.clientIds",
-            reason: `The provider in \`existingArn\` lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
+            reason: `The provider in ${nameArgument("existingArn")} lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
         }));
     }
     const isAdopting = oidc?.adoptArn !== undefined && existing.adoptsProvider && isProviderKnown;
     const real = isAdopting ? readProvider(existing.provider) : undefined;
     if (!real || !("oidc" in real && "oidc" in provider) || real.oidc.issuer === provider.oidc.issuer)
         return [];
-    const reason = `The provider in \`adoptArn\` has the issuer ${real.oidc.issuer}. Another issuer would replace it, and lock out every role that trusts it. Correct one of the two.`;
+    const reason = `The provider in ${nameArgument("adoptArn")} has the issuer ${real.oidc.issuer}. Another issuer would replace it, and lock out every role that trusts it. Correct one of the two.`;
     return [{ property: "oidc.issuer", reason }];
 }
 
@@ -156,8 +156,7 @@ export function declareSignIn(
             ]),
         ),
         listPeople: listSamlRoles,
-        peopleFix:
-            "keep the role's old name in `formerNames`, and its old session names or source identities beside the new ones, until people have signed in with those. For another `path`, or a first source identity, add a role with another name",
+        peopleFix: `keep the role's old name in ${nameArgument("formerNames")}, and its old session names or source identities beside the new ones, until people have signed in with those. For another ${nameArgument("path")}, or a first source identity, add a role with another name`,
         listOpenings: (change, children) => [
             ...listOpenings(change),
             findLostGuard(args, children),
@@ -221,9 +220,9 @@ function findLostGuard({ guard }: FederationSettings, children: readonly Deploye
     const items = isLost ? ["the denial of long-lived keys"] : [];
     return {
         kind: "protection",
-        from: "every target of `guard`",
+        from: `every target of ${nameArgument("guard")}`,
         items,
-        fix: "put `guard` back, with its `targets`",
+        fix: `put ${nameArgument("guard")} back, with its ${nameArgument("targets")}`,
     };
 }
 
@@ -253,7 +252,7 @@ function findLostSessionName(
         kind: "swap",
         from: "`portcullis credentials`, which names a session after its user and tries no other name",
         items: [...new Set(roles)],
-        fix: "add the users' names to the role's `sessionNames`, such as \"*@example.org\". Or have them pass `--session-name portcullis`, and confirm",
+        fix: `add the users' names to the role's ${nameArgument("sessionNames")}, such as "*@example.org". Or have them pass \`--session-name portcullis\`, and confirm`,
     };
 }
 

@@ -10,6 +10,7 @@ import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { changesIdentityProvider } from "./access";
 import { aws } from "./aws";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 type Provider = pulumi.ProviderResource | undefined;
 
@@ -21,7 +22,7 @@ const ROLE: Deployer = {
     identify: ({ conditions }) => (conditions.principal ? undefined : readCondition(conditions.role)),
     current: undefined,
     source: "sts:GetCallerIdentity",
-    fix: "keep this role until `pulumi up` has run as the role that replaces it. To rename the role, list its old name in `formerNames` until then",
+    fix: `keep this role until \`pulumi up\` has run as the role that replaces it. To rename the role, list its old name in ${quoteArgument("formerNames")} until then`,
 };
 
 export interface RoleLookup extends DeployerLookup {

@@ -10,6 +10,7 @@ import type { DeclaredRole } from "./declared";
 import { readProvider, readRole, type Properties } from "./deployed-access";
 import type { ExistingRole } from "./existing";
 import { readInlinePolicies } from "./rights";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** What is lost, after the argument that would keep it. That is empty if no argument can. */
 export type Difference = readonly [argument: string, lost: string];
@@ -25,7 +26,7 @@ export function compareProvider(properties: Properties, planned: TrustedProvider
     return {
         from: "the identity provider",
         items: [...names.filter((name) => !kept.includes(name)), ...listLostTags(properties.tags, tags)],
-        fix: `use \`existingArn\` in place of \`adoptArn\`, which leaves the provider as it is. Or declare all that it has in \`${"oidc" in planned ? "oidc.clientIds" : "saml.metadata"}\` and \`tags\``,
+        fix: `use ${nameArgument("existingArn")} in place of ${nameArgument("adoptArn")}, which leaves the provider as it is. Or declare all that it has in ${nameArgument("oidc" in planned ? "oidc.clientIds" : "saml.metadata")} and ${nameArgument("tags")}`,
     };
 }
 
@@ -47,7 +48,7 @@ export function compareOthersClients(
     return {
         from: "the identity provider",
         items: [...new Set(names)].map((name) => `the last client ID that the role ${name} accepts`),
-        fix: "keep it in `oidc.clientIds` until that role is deployed with another one, or is deleted",
+        fix: `keep it in ${nameArgument("oidc.clientIds")} until that role is deployed with another one, or is deleted`,
     };
 }
 
@@ -107,7 +108,7 @@ export function compareInlinePolicies(
         return {
             from: `the inline policy "${name}" of the role "${role}"`,
             items: before === undefined || hasUnknown(after) ? [] : listLostStatements(before, after),
-            fix: "declare these statements in `inlinePolicies`, or give the new policy another name",
+            fix: `declare these statements in ${nameArgument("inlinePolicies")}, or give the new policy another name`,
         };
     });
 }
@@ -118,7 +119,7 @@ export function toRemoval(from: string, found: readonly Difference[], isSecret =
         isSecret && !PUBLIC_ITEM.test(lost) ? "[secret]" : lost,
     ]);
     const items = differences.map(([argument, lost]) =>
-        argument === "" ? lost : `${lost} (\`${argument}\`)`,
+        argument === "" ? lost : `${lost} (${nameArgument(argument)})`,
     );
     return { from, items: [...new Set(items)], fix: found.map(chooseFix) };
 }
@@ -127,9 +128,9 @@ function chooseFix([argument, lost]: Difference): string {
     if (lost === "access with the subject *")
         return "a role must list its subjects, so list all that use this one, and confirm the loss of any other";
     if (lost.startsWith("the principal "))
-        return "keep a further principal on a role of its own, or leave `adopt: true` on this one";
+        return `keep a further principal on a role of its own, or leave ${nameArgument("adopt", "true")} on this one`;
     return argument === ""
-        ? "leave `adopt: true` on a role that needs a condition or a statement for which there is no argument"
+        ? `leave ${nameArgument("adopt", "true")} on a role that needs a condition or a statement for which there is no argument`
         : "declare what the role has, in the argument that is named";
 }
 

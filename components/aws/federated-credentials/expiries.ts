@@ -3,6 +3,7 @@ import type { Expiry } from "../../../provider/shared/access/gate";
 import { EXPIRED_SAML_STEP } from "../../../provider/shared/access/stored/record";
 import { SHORT_KEY_LENGTH } from "./access";
 import { summarizeMetadata } from "./saml-metadata";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /**
  * Lists the dates in the SAML metadata. AWS does not enforce them, but an identity provider usually changes its key by
@@ -22,14 +23,14 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
         ...certificates.map((certificate) => ({
             ...toExpiry(
                 certificate,
-                "Add a new certificate at the identity provider, and deploy its new metadata with the old in `saml.formerMetadata` before it signs with the new key.",
+                `Add a new certificate at the identity provider, and deploy its new metadata with the old in ${nameArgument("saml.formerMetadata")} before it signs with the new key.`,
             ),
             afterExpiry: EXPIRED_SAML_STEP,
         })),
         ...formerCertificates.map((certificate) =>
             toExpiry(
                 certificate,
-                "Switch the identity provider to its new key, then remove `saml.formerMetadata` and deploy.",
+                `Switch the identity provider to its new key, then remove ${nameArgument("saml.formerMetadata")} and deploy.`,
             ),
         ),
         ...(validUntil === undefined

@@ -17,6 +17,7 @@ import { buildGuardPolicy } from "./policies";
 import { explainProtocolSwitch, buildProviderProtection } from "./provider-protection";
 import { declareRole } from "./role";
 import { GateComponent } from "../../shared/access/gate-component";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** Completes the warning that is shown if the user sets `retainOnDelete` on this component. */
 const RETAIN_WARNING =
@@ -141,7 +142,7 @@ function createIamProvider(
         const expiredAt = findExpiredValidUntil(resolved.metadata, new Date());
         if (expiredAt !== undefined) {
             warn(
-                `saml.metadata says that it was valid until ${expiredAt}. If people can no longer sign in, fetch it again from the identity provider.`,
+                `${spellArgument("saml.metadata")} says that it was valid until ${expiredAt}. If people can no longer sign in, fetch it again from the identity provider.`,
                 parent,
             );
         }

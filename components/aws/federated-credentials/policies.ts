@@ -9,6 +9,7 @@ import {
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
 import { toClaimName } from "./claims";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** AWS's sign-in hosts by partition. Regional hosts are subdomains, such as eu-west-3.signin.aws.amazon.com. */
 const SIGN_IN_HOSTS: Readonly<Record<string, string | undefined>> = {
@@ -48,7 +49,7 @@ export function buildSamlTrust(
         throw new PortcullisError({
             code: "InvalidInput",
             problem: `Portcullis does not know the SAML sign-in URLs of the partition ${partition}.`,
-            remedy: "Use `oidc` instead of SAML in this partition.",
+            remedy: `Use ${nameArgument("oidc")} instead of SAML in this partition.`,
         });
     }
     const pages = [

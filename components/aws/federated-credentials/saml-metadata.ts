@@ -1,6 +1,7 @@
 /** Validates a SAML identity provider's metadata for IAM, and adds the previous keys during a key rotation. */
 import { createHash, X509Certificate } from "node:crypto";
 import { DOMParser, onWarningStopParsing, XMLSerializer, type Document, type Element } from "@xmldom/xmldom";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 const METADATA_NS = "urn:oasis:names:tc:SAML:2.0:metadata";
 const SIGNATURE_NS = "http://www.w3.org/2000/09/xmldsig#";
@@ -83,7 +84,7 @@ export function findFormerMetadataProblem(text: string, previousText: string): s
     const [current, previous] = [parseMetadata(text), parseMetadata(previousText)];
     if (typeof previous === "string") return previous;
     if (typeof current === "string" || current.entityId === previous.entityId) return undefined;
-    return "This is the metadata of another identity provider (entityID). Use earlier metadata of the provider in `saml.metadata`.";
+    return `This is the metadata of another identity provider (entityID). Use earlier metadata of the provider in ${nameArgument("saml.metadata")}.`;
 }
 
 /**

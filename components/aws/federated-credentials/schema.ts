@@ -31,6 +31,7 @@ import { buildGuardPolicy } from "./policies";
 import { findFormerMetadataProblem, findMetadataProblem } from "./saml-metadata";
 import { CLAIM_MAPS, estimateTrustLengths, listKnownTexts } from "./trust";
 import { findJsonProblem } from "../../../provider/shared/input/json";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export type FederationSettings = Settings<FederatedCredentialsArgs, typeof createFederationSchema>;
 export type RoleSettings = FederationSettings["roles"][string];
@@ -45,8 +46,7 @@ const PRINCIPAL_ARN = /^arn:(?:aws[a-z-]*|\*):iam::(?:[0-9]{12}|\*):(?:root|(?:r
 const CLIENTS_REMEDY = "Use one or more client IDs, without spaces, * or ?";
 const PATTERNS_REMEDY = "Use patterns of letters, digits and _ + = , . @ - with * and ?, or remove it.";
 const CLAIM_REMEDY = "List one or more patterns, or remove the claim.";
-const NOT_OWNED =
-    "It has no effect with `existingArn`, which leaves the provider as it is. Remove one of the two.";
+const NOT_OWNED = `It has no effect with ${quoteArgument("existingArn")}, which leaves the provider as it is. Remove one of the two.`;
 const ANY_SUBJECT =
     "Anyone with an account at the issuer could assume the role. List the token subjects that may assume it.";
 
@@ -93,7 +93,7 @@ const createSamlSchema = (componentName: string) =>
             rule(({ name = componentName, adoptArn }, refuse) => {
                 if (!/^[\w.-]{1,128}$/.test(name))
                     refuse("name", "Invalid provider name. Use 1 to 128 letters, digits and . _ -");
-                const reason = `Not the ARN of a SAML provider named ${JSON.stringify(name)}. Set saml.name to the provider's name as well.`;
+                const reason = `Not the ARN of a SAML provider named ${JSON.stringify(name)}. Set ${spellArgument("saml.name")} to the provider's name as well.`;
                 if (adoptArn !== undefined && !(isSamlProviderArn(adoptArn) && adoptArn.endsWith(`/${name}`)))
                     refuse("adoptArn", reason);
             }),
@@ -115,7 +115,7 @@ const oidcSchema = schemaFor<OidcTrustArgs>()
             ({ existingArn, issuer }) =>
                 existingArn?.endsWith(`:oidc-provider/${issuer.slice("https://".length)}`) === false,
             "existingArn",
-            "This is the provider of another issuer. The ARN must end with `issuer`, without https://.",
+            `This is the provider of another issuer. The ARN must end with ${quoteArgument("issuer")}, without https://.`,
         ),
     );
 
@@ -182,24 +182,24 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             refuseIf(
                 (args) => isGiven(args, "saml") === isGiven(args, "oidc"),
                 "saml",
-                "Set exactly one of saml: { metadata } and oidc: { issuer, clientIds }.",
+                `Set exactly one of saml: { ${spellArgument("metadata")} } and oidc: { ${spellArgument("issuer")}, ${spellArgument("clientIds")} }.`,
             ),
             rule((args, refuse) => {
                 const names = listRoleNames(args.roles).map((role) => role.toLowerCase());
                 if (names.length === 0)
                     refuse(
                         "roles",
-                        "Add at least one role under its name, for example { deployer: { managedPolicies: { … } } }.",
+                        `Add at least one role under its name, for example { deployer: { ${spellArgument("managedPolicies")}: { … } } }.`,
                     );
                 if (new Set(names).size < names.length)
                     refuse(
                         "roles",
-                        "Two roles have the same name, including formerNames; IAM ignores case. Rename one.",
+                        `Two roles have the same name, including ${spellArgument("formerNames")}; IAM ignores case. Rename one.`,
                     );
                 const isOidc = isGiven(args, "oidc");
                 const reason = isOidc
                     ? ANY_SUBJECT
-                    : "Only OpenID Connect tokens have a subject. Use sessionNames instead.";
+                    : `Only OpenID Connect tokens have a subject. Use ${spellArgument("sessionNames")} instead.`;
                 for (const [label, role] of knownEntries(args.roles)) {
                     if (isGiven(role, "subjects") !== isOidc) refuse(`roles["${label}"].subjects`, reason);
                     if (
@@ -224,7 +224,7 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                             if (["aud", map === "claims" && "sub"].includes(toClaimName(key)))
                                 refuse(
                                     locate(key),
-                                    "Use `subjects` for the subject, and `oidc.clientIds` for the audience.",
+                                    `Use ${nameArgument("subjects")} for the subject, and ${nameArgument("oidc.clientIds")} for the audience.`,
                                 );
                             else if (problem) refuse(locate(key), problem);
                         }
@@ -237,7 +237,7 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             }),
             rule((args, refuse) => {
                 for (const [role, length] of estimateTrustLengths(name, args)) {
-                    const reason = `The role's trust policy would have ${length} characters, and IAM allows at most ${LIMITS.trust}. Use patterns with * in sessionNames, sourceIdentities or subjects.`;
+                    const reason = `The role's trust policy would have ${length} characters, and IAM allows at most ${LIMITS.trust}. Use patterns with * in ${spellArgument("sessionNames")}, ${spellArgument("sourceIdentities")} or subjects.`;
                     if (length > LIMITS.trust) refuse(`roles["${role}"]`, reason);
                 }
             }),

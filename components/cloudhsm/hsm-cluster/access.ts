@@ -8,6 +8,7 @@ import { parseAuthorityChain } from "./authority-chain";
 import type { Setting } from "../../shared/access/gains";
 import { readList } from "../../shared/access/setting-values";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** What precedes a client's label in the name of its rule. */
 export const CLIENT_PREFIX = "client-";
@@ -52,9 +53,8 @@ function buildGate(name: string, entries: Entry[]): Gate {
         protectBy: ["securityGroup"],
         unchecked: ["who is in these security groups, or in the cluster's own, which gets in too"],
         fix: "add the new security group under another label, deploy, and remove the old one once the machines have moved",
-        briefRecovery: "Add the group to `clientSecurityGroupIds`, and run `pulumi up`.",
-        recovery:
-            "Add the security group to `clientSecurityGroupIds` again, and run `pulumi up`: the rules need only AWS's API, not the HSMs.",
+        briefRecovery: `Add the group to ${nameArgument("clientSecurityGroupIds")}, and run \`pulumi up\`.`,
+        recovery: `Add the security group to ${nameArgument("clientSecurityGroupIds")} again, and run \`pulumi up\`: the rules need only AWS's API, not the HSMs.`,
     };
 }
 

@@ -12,6 +12,7 @@ import { createHsm } from "./resources";
 import type { CheckedInputs } from "./inputs";
 import type { ClusterPlan } from "./plan";
 import { SentPassword } from "./sent-password";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** An active cluster. What uses its outputs waits for all HSMs and for the rules that admit clients. */
 export interface ActiveCluster {
@@ -73,7 +74,7 @@ function requireActive(name: string, clusterId: string, state: string): string {
         code: "InvalidInput",
         property: "activated",
         problem: `HsmCluster "${name}" has activated: true, but AWS reports the state ${state} for ${clusterId}. Nothing that needs an active cluster was created.`,
-        remedy: "Remove activated, deploy again, and follow the output nextStep.",
+        remedy: `Remove activated, deploy again, and follow the output ${spellArgument("nextStep")}.`,
     });
 }
 

@@ -4,6 +4,7 @@ import { invalidInput } from "../../../provider/shared/errors";
 import { readBundle } from "../../../provider/pki/x509/file-formats";
 import { isSelfSigned } from "../../../provider/pki/x509/issuance";
 import { listPaths } from "../../../provider/pki/chains/paths";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 const PROPERTY = "signed.authority";
 /** AWS's limits for the chain. Source: "Initialize the cluster" in the CloudHSM user guide. */
@@ -38,7 +39,7 @@ export function checkChainLengthForKms(authority: string): readonly string[] {
     const { length } = parseAuthorityChain(authority).pem;
     if (length <= MAX_KMS_CHAIN_LENGTH) return [];
     return [
-        `signed.authority has ${length} characters, and KMS allows at most ${MAX_KMS_CHAIN_LENGTH} for a key store. Initialise the cluster with a shorter chain, or do without customKeyStore.`,
+        `${spellArgument("signed.authority")} has ${length} characters, and KMS allows at most ${MAX_KMS_CHAIN_LENGTH} for a key store. Initialise the cluster with a shorter chain, or do without ${spellArgument("customKeyStore")}.`,
     ];
 }
 

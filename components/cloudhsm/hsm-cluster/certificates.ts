@@ -9,6 +9,7 @@ import { parseAuthorityChain, type AuthorityChain } from "./authority-chain";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 import { validatePath, type Fault } from "../../../provider/pki/chains/validate";
 import { CLOUDHSM } from "../../../provider/pki/chains/profiles";
+import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** The current time and the cluster's state, which the certificates are checked against. */
 export interface ClusterFacts {
@@ -26,9 +27,8 @@ const MAX_CERTIFICATE_LENGTH = 5_000;
 const DAY_MS = 86_400_000;
 /** AWS cannot replace the certificates later, so a validity shorter than this is probably a mistake. */
 const RECOMMENDED_DAYS = 5 * 365;
-const SIGN_AGAIN_REMEDY = "Sign the CSR again, as the output `nextStep` says.";
-const WRONG_ISSUER_REMEDY =
-    "Use the certificate of the CA that signed signed.cluster, and its chain up to the root CA.";
+const SIGN_AGAIN_REMEDY = `Sign the CSR again, as the output ${quoteArgument("nextStep")} says.`;
+const WRONG_ISSUER_REMEDY = `Use the certificate of the CA that signed ${spellArgument("signed.cluster")}, and its chain up to the root CA.`;
 
 /** Returns all problems of the cluster's certificate and its CA chain. Throws only if one cannot be parsed. */
 export function validateClusterCertificates(
@@ -54,12 +54,12 @@ export function validateClusterCertificates(
     }
     const warnings: string[] = [];
     if (facts.activated)
-        warnings.push(...dateFailures.map(({ property, reason }) => `${property}: ${reason}`));
+        warnings.push(...dateFailures.map(({ property, reason }) => `${spellArgument(property)}: ${reason}`));
     else if (dateFailures.length > 0) failures.push(...dateFailures);
     else warnings.push(...listExpiryWarnings([clusterCert, ...chain.certificates], facts.now));
     if (facts.csr !== undefined && requestKey === undefined) {
         warnings.push(
-            "The cluster's CSR could not be read, so its key was not compared with that of signed.cluster. Compare them with openssl before you upload the certificate.",
+            `The cluster's CSR could not be read, so its key was not compared with that of ${spellArgument("signed.cluster")}. Compare them with openssl before you upload the certificate.`,
         );
     }
     return { failures, warnings };
@@ -78,7 +78,7 @@ function toFailure({ certificate, rule, problem }: Fault, { certificates }: Auth
     if (rule === "notIssued")
         return {
             property: "signed.cluster",
-            reason: `It was not signed by the key of signed.authority. ${WRONG_ISSUER_REMEDY}`,
+            reason: `It was not signed by the key of ${spellArgument("signed.authority")}. ${WRONG_ISSUER_REMEDY}`,
         };
     const remedy =
         rule === "early"

@@ -2,6 +2,7 @@
 import type { CheckFailure } from "../../../provider/engine/resource";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { ClusterPlan } from "./plan";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** A deployed resource of the component. `suffix` is the end of its name, such as "cluster" or "hsm-1". */
 type Child = Pick<DeployedChild, "suffix" | "outputs">;
@@ -46,8 +47,7 @@ export function assumeDeployedSubnets(
     return subnetIds.map((id) => id ?? unlisted.shift());
 }
 
-const UNPROTECT_HINT =
-    "deploy once with deletionProtection: false and no other change, and then make this change";
+const UNPROTECT_HINT = `deploy once with ${spellArgument("deletionProtection")}: false and no other change, and then make this change`;
 
 /**
  * Finds argument changes that would delete a protected resource. Pulumi would refuse them too, but its error advises

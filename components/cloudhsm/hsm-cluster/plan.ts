@@ -5,6 +5,7 @@ import { checkChainLengthForKms, parseAuthorityChain } from "./authority-chain";
 import { validateClusterCertificates } from "./certificates";
 import { defaultKeyStoreName, type ClusterSettings } from "./schema";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** "requested" until the cluster's CSR is signed, "signed" until the cluster is activated, then "active". */
 export type ClusterStage = "requested" | "signed" | "active";
@@ -25,8 +26,7 @@ export function planCluster(name: string, settings: ClusterSettings, now: Date):
     // The schema requires `hsmCount` if the list is an output.
     const { hsmCount = Array.isArray(subnetIds) ? subnetIds.length : 0 } = settings;
     const signed = settings.signed && normalizeSigned(settings.signed);
-    const singleHsmWarning =
-        "There is only one HSM. If it fails, keys created since the last backup are lost, and older keys cannot be used until the HSM is replaced. Set hsmCount to at least 2 for anything that matters.";
+    const singleHsmWarning = `There is only one HSM. If it fails, keys created since the last backup are lost, and older keys cannot be used until the HSM is replaced. Set ${spellArgument("hsmCount")} to at least 2 for anything that matters.`;
     return {
         stage: signed === undefined ? "requested" : activated ? "active" : "signed",
         hsmCount,

@@ -16,6 +16,7 @@ import { isDeferred } from "../../shared/arguments/type-guards";
 import type { HsmClusterArgs, SignedClusterArgs } from "./args";
 import { checkChainLengthForKms, parseAuthorityChain } from "./authority-chain";
 import { parseClusterCertificate, validateClusterCertificates } from "./certificates";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export type ClusterSettings = Settings<HsmClusterArgs, typeof createClusterSchema>;
 
@@ -66,12 +67,12 @@ export function createClusterSchema(name: string, now: Date, given: HsmClusterAr
             refuseIf(
                 (args) => isDeferred(given?.subnetIds) && !isGiven(args, "hsmCount"),
                 "hsmCount",
-                "subnetIds is an output, so the HSMs cannot be counted from it. Set hsmCount to the number of subnets.",
+                `${spellArgument("subnetIds")} is an output, so the HSMs cannot be counted from it. Set ${spellArgument("hsmCount")} to the number of subnets.`,
             ),
             refuseIf(
                 (args) => args.hsmCount === 1 && isGiven(args, "customKeyStore"),
                 "hsmCount",
-                "KMS requires two HSMs in different zones for a key store. Use at least 2, or remove customKeyStore.",
+                `KMS requires two HSMs in different zones for a key store. Use at least 2, or remove ${spellArgument("customKeyStore")}.`,
             ),
             refuseIf(
                 (args) => args.activated && !isGiven(args, "signed"),

@@ -3,6 +3,7 @@ import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import { matchesAny } from "../../../provider/shared/access/patterns";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import { isWildcard, isWithinDomain, normalizeHostName } from "./names";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** The limits of an issuer. A limit that is not set refuses nothing. */
 export interface IssuerLimits {
@@ -93,7 +94,7 @@ export function checkIssuerAllowsHost(issuer: Issuer, name: string): string | un
         return `"${hostName}" is a wildcard, which the role of the ${describeIssuer(issuer)} does not allow. List the host names, or allow wildcards in the role.`;
     if (domains === undefined) return undefined;
     if (domains.length === 0)
-        return `"${hostName}" is not in any domain of the ${describeIssuer(issuer)}: its limits.domains is empty. List the domains, or remove limits.domains if the issuer signs any name.`;
+        return `"${hostName}" is not in any domain of the ${describeIssuer(issuer)}: its ${spellArgument("limits.domains")} is empty. List the domains, or remove ${spellArgument("limits.domains")} if the issuer signs any name.`;
     const globs = domains.filter((domain) => domain.includes("*"));
     if (matchesAny(globs, name)) return undefined;
     if (!domains.some((domain) => isWithinDomain(domain, hostName)))

@@ -2,6 +2,7 @@
 import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 import { rule } from "../../shared/arguments/rules";
 import { isVaultIssuer, type Issuer, type IssuerLimits } from "./issuer";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** A key, as in `spec.privateKey` of a Certificate. Ed25519 has no size. */
 export interface KeySpec {
@@ -26,7 +27,10 @@ export const keyBitsRule = rule((limits: Pick<IssuerLimits, "keyType" | "keyBits
     if (keyBits === 0 || (keyType !== "rsa" && keyType !== "ec")) return;
     const sizes = ROLE_KEY_BITS[keyType];
     if (!sizes.includes(keyBits))
-        refuse("keyBits", `Invalid size for the keyType "${keyType}". Use one of ${sizes.join(", ")}.`);
+        refuse(
+            "keyBits",
+            `Invalid size for the ${spellArgument("keyType")} "${keyType}". Use one of ${sizes.join(", ")}.`,
+        );
 });
 
 /** Returns the smallest key with at least this many bits that cert-manager generates. */

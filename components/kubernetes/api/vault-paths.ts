@@ -1,5 +1,6 @@
 /** Decides which addresses and paths of a Vault cert-manager can sign with. */
 import { classifyTransport } from "../../../provider/vault/client/plain-http";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 const ROLE_ENDPOINT = /.\/sign\/\w([\w.-]*\w)?$/;
 const VERBATIM_ENDPOINT = /.\/sign-verbatim(\/[\w.-]+)?$/;
@@ -33,8 +34,8 @@ export function findSignPathProblem(given: string): string | undefined {
     const isSigning = ROLE_ENDPOINT.test(path) || findSignPathRisk(path) !== undefined;
     if (isSigning && isVaultPath(path) && !path.startsWith("v1/")) return undefined;
     if (/\/issue\/[^/]+$/.test(path))
-        return "With issue/, Vault would generate its own key, and cert-manager would retry forever. Use sign/ instead: VaultPki's signPath.";
-    return 'Invalid signing path. Use "<mount>/sign/<role>" or "<mount>/issuer/<issuer>/sign/<role>", without "v1/": VaultPki\'s signPath.';
+        return `With issue/, Vault would generate its own key, and cert-manager would retry forever. Use sign/ instead: VaultPki's ${spellArgument("signPath")}.`;
+    return `Invalid signing path. Use "<mount>/sign/<role>" or "<mount>/issuer/<issuer>/sign/<role>", without "v1/": VaultPki's ${spellArgument("signPath")}.`;
 }
 
 /** Describes the risk of an endpoint that signs without a role's limits on names. */

@@ -9,6 +9,7 @@ import { durationField, eksClusterField, namespaceField, serviceAccountField } f
 import { isHostName, isWildcard } from "../api/names";
 import type { DnsIdentityArgs, LetsEncryptArgs } from "./args";
 import { findProfileProblem, isLetsEncrypt } from "./profiles";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** Matches reserved domains, which receive no email (RFC 2606, RFC 6761). */
 const RESERVED_DOMAIN = /(^|\.)(example\.(com|net|org)|example|invalid|localhost|local|test)$/;
@@ -82,7 +83,7 @@ export function createAcmeSchema(now: Date) {
                     acme.caBundle !== undefined &&
                     !acme.environments.some((name) => isGiven(acme.servers, name)),
                 "caBundle",
-                "caBundle only applies to custom ACME servers, not to Let's Encrypt. Set servers, or remove caBundle.",
+                `${spellArgument("caBundle")} only applies to custom ACME servers, not to Let's Encrypt. Set servers, or remove ${spellArgument("caBundle")}.`,
             ),
             rule((acme, refuse) => {
                 if (!acme.environments.some((name) => isLetsEncrypt(acme.servers[name]))) return;
@@ -92,7 +93,7 @@ export function createAcmeSchema(now: Date) {
             refuseIf(
                 (acme) => isGiven(acme, "serviceAccount") && acme.identity.type !== "irsa",
                 "serviceAccount",
-                `Only the identity "irsa" uses a separate service account. Remove serviceAccount.`,
+                `Only the identity "irsa" uses a separate service account. Remove ${spellArgument("serviceAccount")}.`,
             ),
             refuseIf(
                 (acme) =>
@@ -100,7 +101,7 @@ export function createAcmeSchema(now: Date) {
                     acme.identity.type === "irsa" &&
                     !isGiven(acme, "serviceAccount"),
                 "serviceAccount",
-                "serviceAccount is required with `createServiceAccount: false`. Give the name of the existing service account.",
+                `${spellArgument("serviceAccount")} is required with ${nameArgument("createServiceAccount", "false")}. Give the name of the existing service account.`,
             ),
         );
 }

@@ -14,6 +14,7 @@ import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
 import { createRole } from "../../shared/iam-role";
 import type { WorkloadRole } from "../role-gains";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /**
  * Loads modules of the optional package @pulumi/aws. The arguments go into the error that reports a missing package.
@@ -94,7 +95,7 @@ export async function rejectServiceAccountRename(
         planned: `${context.name}-${DNS_ACCOUNT_SUFFIX}`,
         child: DNS_ACCOUNT_SUFFIX,
         read: readObjectName,
-        effect: "The role in identity.roleArn would no longer trust the issuers, and renewals would fail.",
+        effect: `The role in ${spellArgument("identity.roleArn")} would no longer trust the issuers, and renewals would fail.`,
     });
 }
 

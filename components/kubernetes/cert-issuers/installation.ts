@@ -15,6 +15,7 @@ import {
 } from "./cert-manager-settings";
 import { renderChart } from "./rendered-chart";
 import type { ParsedIssuersArgs } from "./schema";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const RELEASE_SUFFIX = "cert-manager";
 /** A program cannot read `retainOnDelete` from the state, so a release with that option has its own name suffix. */
@@ -80,7 +81,7 @@ async function rejectSwitchToRendering({ kind, name, guard, readChildren }: Base
     const release = (await readChildren()).find(isUnretainedRelease);
     if (release === undefined) return;
     await guard(() => {
-        const reason = `The provider renders to a directory, but this stack has installed cert-manager in a cluster, and the update would uninstall it. Deploy once with the chart and \`certManager: { retainRelease: true }\`, then remove retainRelease: cert-manager stays installed, and is rendered from then on. If that cluster is gone, run \`pulumi state delete --target-dependents ${shellQuote(release.urn)}\`.`;
+        const reason = `The provider renders to a directory, but this stack has installed cert-manager in a cluster, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, then remove ${spellArgument("retainRelease")}: cert-manager stays installed, and is rendered from then on. If that cluster is gone, run \`pulumi state delete --target-dependents ${shellQuote(release.urn)}\`.`;
         throw invalidArgsError(kind, name, [{ property: "certManager", reason }]);
     });
 }
@@ -98,7 +99,7 @@ export async function rejectReleaseRemoval(
         chart === undefined
             ? {
                   property: "certManager.existingVersion",
-                  reason: "This stack has installed cert-manager, and the update would uninstall it. Deploy once with the chart and `certManager: { retainRelease: true }`, and then set existingVersion.",
+                  reason: `This stack has installed cert-manager, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, and then set ${spellArgument("existingVersion")}.`,
               }
             : {
                   property: "certManager.namespace",

@@ -19,6 +19,7 @@ import {
 import { noteUnverified } from "../unverified";
 import { dependOnInstallation, type IssuersContext } from "./context";
 import { kubernetes } from "./kubernetes";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** An issuer, for GatewayTls and for your own certificates. */
 export interface IssuerHandle {
@@ -128,7 +129,7 @@ async function warnAboutUntestedChange(
         planned && Object.keys(planned).find((key) => !isDeepStrictEqual(planned[key], deployed[key]));
     if (changed === undefined) return;
     warn(
-        `vault["${name}"].${changed} changes. The issuer reports Ready even if Vault refuses to sign, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
+        `${spellArgument(`vault["${name}"].${changed}`)} changes. The issuer reports Ready even if Vault refuses to sign, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
         context.parent,
     );
 }
@@ -155,7 +156,7 @@ async function requireReady(
     await context.guard(() => {
         if (isIssuerReady !== false) return;
         const command = formatDescribeCommand({ kind, name, namespace });
-        const reason = `The ${kind} "${name}" was not ready when Pulumi last read it: \`${command}\` says why. Once it is ready, run \`pulumi up --refresh\`. To deploy without waiting, set \`waitForReady: false\`.`;
+        const reason = `The ${kind} "${name}" was not ready when Pulumi last read it: \`${command}\` says why. Once it is ready, run \`pulumi up --refresh\`. To deploy without waiting, set ${nameArgument("waitForReady", "false")}.`;
         throw invalidArgsError(context.kind, context.name, [{ property: "waitForReady", reason }]);
     });
 }

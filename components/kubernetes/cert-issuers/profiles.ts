@@ -3,6 +3,7 @@ import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import type { LetsEncryptArgs } from "./args";
 import type { CertManagerSettings } from "./cert-manager-settings";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 type ProfileArgs = Pick<LetsEncryptArgs, "profile" | "leafLifetime">;
 
@@ -56,7 +57,7 @@ export function findProfileProblem({ profile, leafLifetime }: ProfileArgs): stri
     if (profile === "tlsclient")
         return "Let's Encrypt discontinued this profile on 8 July 2026. Remove it, and use a Vault issuer for client certificates.";
     if (leafLifetime !== undefined) return undefined;
-    return `Unknown profile of Let's Encrypt. Use "classic", "tlsserver" or "shortlived". For a newer one, also set leafLifetime.`;
+    return `Unknown profile of Let's Encrypt. Use "classic", "tlsserver" or "shortlived". For a newer one, also set ${spellArgument("leafLifetime")}.`;
 }
 
 function toMilliseconds(duration: string): number {

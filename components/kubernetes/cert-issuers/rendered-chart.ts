@@ -7,6 +7,7 @@ import { NO_SUBSTITUTION } from "../alerts";
 import type { BaseContext } from "./context";
 import { kubernetes } from "./kubernetes";
 import type { ChartLocation } from "./cert-manager-settings";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** Helm assumes Kubernetes 1.20 by default, which the chart rejects. This value does not affect the manifests. */
 const KUBERNETES_VERSION = "1.34.0";
@@ -33,7 +34,7 @@ export async function renderChart(
     const knownValues = await valueIfKnown(values);
     const { chart, repo } = (await valueIfKnown(location)) ?? {};
     if (knownValues === undefined || chart === undefined) {
-        const text = `certManager.${chart === undefined ? "repository" : "values"} is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.`;
+        const text = `${spellArgument(chart === undefined ? "certManager.repository" : "certManager.values")} is not known yet, so this preview leaves out cert-manager's files, or shows them as deleted. The update writes them.`;
         report({ warnings: [{ text, kind: "unknown" }] }, parent);
         return [];
     }

@@ -23,6 +23,7 @@ import {
 } from "./cert-manager-settings";
 import { getVaultServiceAccount } from "./vault";
 import { createVaultIssuerSchema } from "./vault-schema";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export type IssuersArgs = Omit<CertIssuersArgs, "certManager"> & { certManager?: CertManagerArgs };
 type Values = z.output<ReturnType<typeof createFields>>;
@@ -54,7 +55,7 @@ export function createIssuersSchema(name: string, now: Date): z.ZodType<Values> 
         rule(checkVersion),
         rule(checkJwtNamespaces),
         rule(({ letsEncrypt, vault }, refuse) => {
-            const reason = "letsEncrypt already has an issuer with this name. Use another name.";
+            const reason = `${spellArgument("letsEncrypt")} already has an issuer with this name. Use another name.`;
             for (const issuer of letsEncrypt?.environments.map(getAcmeIssuerName) ?? [])
                 if (isGiven(vault, issuer)) refuse(`vault["${issuer}"]`, reason);
         }),
@@ -85,7 +86,7 @@ function checkChart({ certManager, enableGatewayApi, enableListenerSets }: Value
     if (enableListenerSets && (!enableGatewayApi || minor < 20))
         refuse(
             "enableListenerSets",
-            "ListenerSets need both enableGatewayApi and cert-manager 1.20 or later.",
+            `ListenerSets need both ${spellArgument("enableGatewayApi")} and cert-manager 1.20 or later.`,
         );
     const own = { ...FORBIDDEN_VALUES, ...buildChartValues(minor, enableGatewayApi, enableListenerSets) };
     const reason =
@@ -100,11 +101,11 @@ const FEATURES = {
     identity: [15, "does not support service account tokens for Route 53", "use another identity"],
     serverName: [
         18,
-        "ignores it, and would expect the host name of `address` in the certificate",
+        `ignores it, and would expect the host name of ${quoteArgument("address")} in the certificate`,
         "remove it",
     ],
     jwt: [15, "cannot request a token for the role's audience", "appRole"],
-    aws: [21, "cannot sign in with aws", "jwt, appRole or kubernetes"],
+    aws: [21, "cannot sign in with aws", `jwt, ${spellArgument("appRole")} or kubernetes`],
     kubernetes: [12, "cannot request tokens of a service account", "appRole"],
     caBundle: [11, "ignores it", "remove it"],
     caBundleSecretRef: [10, "ignores it", "caBundle"],
@@ -139,7 +140,7 @@ function checkJwtNamespaces({ vault, certManager }: Values, refuse: Refuse): voi
         if (!("jwt" in auth)) continue;
         const { jwt } = auth;
         if (jwt.namespace === undefined || jwt.namespace === namespace) continue;
-        const reason = `The Vault role is bound to a service account in "${jwt.namespace}", but this issuer's is in "${namespace}". Use the role \`sign\`, and set VaultPki's workloads.certManager.namespace to "${namespace}".`;
+        const reason = `The Vault role is bound to a service account in "${jwt.namespace}", but this issuer's is in "${namespace}". Use the role \`sign\`, and set VaultPki's ${spellArgument("workloads.certManager.namespace")} to "${namespace}".`;
         refuse(`vault["${name}"].auth.jwt.namespace`, reason);
     }
 }
@@ -171,8 +172,7 @@ function checkAccounts(name: string, { letsEncrypt, vault, certManager }: Values
     const resourceNamespace = getResourceNamespace(certManager);
     const isController = (account: string | undefined, namespace: string): boolean =>
         account === getControllerAccount(certManager) && namespace === certManager.namespace;
-    const reason =
-        "cert-manager itself has a service account with this name. Use another name, or set `createServiceAccount: false`.";
+    const reason = `cert-manager itself has a service account with this name. Use another name, or set ${nameArgument("createServiceAccount", "false")}.`;
     if (letsEncrypt?.identity.type === "irsa") {
         const account = getDnsServiceAccount(name, letsEncrypt, { resourceNamespace });
         if (!isSubdomain(account.name))

@@ -23,6 +23,7 @@ import type { IssuerLimits } from "../api/issuer";
 import { findServerProblem, findSignPathProblem, isVaultPath } from "../api/vault-paths";
 import { keyBitsRule } from "../api/private-keys";
 import type { SecretKeyArgs, VaultAuthArgs, VaultIssuerArgs } from "./args";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export type VaultIssuerSettings = Settings<VaultIssuerArgs, typeof createVaultIssuerSchema>;
 type Method<Name extends string> = Extract<VaultAuthArgs, Record<Name, unknown>>[Name];
@@ -80,7 +81,7 @@ export function createVaultIssuerSchema(now: Date) {
             refuseIf(
                 (issuer) => isGiven(issuer, "caBundleSecretRef") && issuer.caBundle !== undefined,
                 "caBundle",
-                "Cannot be combined with caBundleSecretRef. Remove one of them.",
+                `Cannot be combined with ${spellArgument("caBundleSecretRef")}. Remove one of them.`,
             ),
         );
 }

@@ -6,6 +6,7 @@ import { findSignPathRisk } from "../api/vault-paths";
 import { AMBIENT_FLAG } from "./cert-manager-settings";
 import { mapInput } from "./inputs";
 import { listAmbientIssuers, type ParsedIssuersArgs } from "./schema";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export function warnAboutIssuers(component: pulumi.ComponentResource, args: ParsedIssuersArgs): void {
     warnAboutBundle(component, "letsEncrypt.caBundle", args.letsEncrypt?.caBundle);
@@ -14,17 +15,20 @@ export function warnAboutIssuers(component: pulumi.ComponentResource, args: Pars
         mapInput(path, (text) => {
             const risk = findSignPathRisk(text);
             if (risk !== undefined)
-                warn(`vault["${label}"].path: ${risk} To limit that, use "<mount>/sign/<role>".`, component);
+                warn(
+                    `${spellArgument(`vault["${label}"].path`)}: ${risk} To limit that, use "<mount>/sign/<role>".`,
+                    component,
+                );
         });
     }
     for (const property of listAmbientIssuers(args))
         warn(
-            `${property}: This Issuer needs cert-manager's flag ${AMBIENT_FLAG}, with which Issuers in every namespace get the controller's permissions on AWS. Use irsa, or remove namespace.`,
+            `${spellArgument(property)}: This Issuer needs cert-manager's flag ${AMBIENT_FLAG}, with which Issuers in every namespace get the controller's permissions on AWS. Use irsa, or remove namespace.`,
             component,
         );
     if (args.enableListenerSets && args.certManager.existingVersion !== undefined)
         warn(
-            "enableListenerSets: An existing cert-manager has its own settings. Remove enableListenerSets, and set gatewayAPI.enableListenerSet and the feature gate ListenerSets in cert-manager's configuration.",
+            `${spellArgument("enableListenerSets")}: An existing cert-manager has its own settings. Remove ${spellArgument("enableListenerSets")}, and set gatewayAPI.enableListenerSet and the feature gate ListenerSets in cert-manager's configuration.`,
             component,
         );
 }
@@ -43,7 +47,7 @@ export async function warnAboutZones(
     );
     if (domains.size > 1)
         warn(
-            `letsEncrypt.zones: No hosted zone contains ${[...domains].join(" and ")}, so hosts outside hostedZoneId get no certificate. Point their _acme-challenge names into a hosted zone for challenges with CNAME records, and set followCnames: true. Or use an issuer of your own for them.`,
+            `${spellArgument("letsEncrypt.zones")}: No hosted zone contains ${[...domains].join(" and ")}, so hosts outside ${spellArgument("hostedZoneId")} get no certificate. Point their _acme-challenge names into a hosted zone for challenges with CNAME records, and set ${spellArgument("followCnames")}: true. Or use an issuer of your own for them.`,
             component,
         );
 }

@@ -2,6 +2,7 @@
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { locatePage } from "../../../provider/shared/manual";
 import type { Issuer } from "../api/issuer";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 type Annotations = Readonly<Record<string, string>>;
 
@@ -31,8 +32,8 @@ export function validateAnnotations(annotations: Annotations): readonly CheckFai
 
 function explainKey(key: string): string {
     if (ISSUER_KEYS.includes(key))
-        return "With this annotation, cert-manager would create its own certificates for the listeners' secrets. Remove it, and set `issuer`.";
+        return `With this annotation, cert-manager would create its own certificates for the listeners' secrets. Remove it, and set ${nameArgument("issuer")}.`;
     if (key === IGNORE_KEY)
-        return "This annotation does not keep a certificate from being issued. Remove it, and set tls.ownCertificate on those listeners.";
-    return `cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to \`certificates\`: see ${locateTakeoverSteps()}.`;
+        return `This annotation does not keep a certificate from being issued. Remove it, and set ${spellArgument("tls.ownCertificate")} on those listeners.`;
+    return `cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to ${nameArgument("certificates")}: see ${locateTakeoverSteps()}.`;
 }

@@ -28,6 +28,7 @@ import { getDefaultSecretName, getListenerSecretName, getSharedSecretName, isMan
 import { decideWait } from "./secret-moves";
 import type { GatewayPlan } from "./plan";
 import { declareObject, type DeclaredObject, type OwningComponent } from "./resources";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export interface CertificateContext extends OwningComponent, InputContext {
     /** The component's state from the last deployment. Its `guard` fails the run if a callback throws. */
@@ -56,8 +57,7 @@ interface CertificateSource {
 
 /** Refuses the secrets' names that cannot become a resource's name. */
 export function checkReferencedNames({ certificates, listeners }: GatewayTlsArgs): readonly CheckFailure[] {
-    const reason =
-        "The secret's name is an output, so no Certificate can be declared for it. Set ownCertificate if the secret contains your own certificate. Otherwise use a plain string, or declare the secret in `certificates`.";
+    const reason = `The secret's name is an output, so no Certificate can be declared for it. Set ${spellArgument("ownCertificate")} if the secret contains your own certificate. Otherwise use a plain string, or declare the secret in ${nameArgument("certificates")}.`;
     return listeners.flatMap((listener, index) =>
         certificates === undefined && isManaged(listener) && isDeferred(readReferencedName(listener))
             ? [{ property: `listeners[${index}].tls.certificateRefs`, reason }]
@@ -143,7 +143,7 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
             warn(`${problem}, so the certificate in its secret may expire. ${remedy}`, component);
             return;
         }
-        const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set \`waitForReady: false\`.`;
+        const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set ${nameArgument("waitForReady", "false")}.`;
         await deployed.guard(() => {
             throw invalidArgsError(deployed.kind, name, [{ property: "waitForReady", reason }]);
         });

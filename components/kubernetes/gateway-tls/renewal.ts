@@ -3,6 +3,7 @@ import { formatGoDuration } from "../api/durations";
 import { describeIssuer, getMaxLifetime, isVaultIssuer, type Issuer } from "../api/issuer";
 import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
 import type { CheckFailure } from "../../../provider/engine/resource";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** The user's settings, from a certificate's arguments. */
 export interface TimingArgs {
@@ -56,7 +57,7 @@ export function validateCertificateTiming(args: TimingArgs, issuer: Issuer): rea
             (isValidityWellFormed ? checkRenewBefore(timing, issuer) : undefined),
         renewBeforePercentage:
             args.renewBefore !== undefined && args.renewBeforePercentage !== undefined
-                ? "Cannot be combined with renewBefore. Remove one of them."
+                ? `Cannot be combined with ${spellArgument("renewBefore")}. Remove one of them.`
                 : validityProblem === undefined
                   ? checkRenewalMargin(timing)
                   : undefined,
@@ -131,5 +132,5 @@ function findRenewalRisk({ duration, renewBefore }: CertificateTiming, issuer: I
         return `The certificates may last only ${formatGoDuration(lifetime)}, so ${effect}. Remove the setting, or renew by a percentage.`;
     }
     if (granted !== undefined) return undefined;
-    return `If the ${describeIssuer(issuer)} grants a lifetime close to this value, cert-manager issues certificates in a loop. Remove the setting, or set the issuer's limits.leafLifetime.`;
+    return `If the ${describeIssuer(issuer)} grants a lifetime close to this value, cert-manager issues certificates in a loop. Remove the setting, or set the issuer's ${spellArgument("limits.leafLifetime")}.`;
 }

@@ -7,6 +7,7 @@ import {
     type CertificateWarning,
 } from "../../../provider/pki/chains/trusted-roots";
 import { checkBundleSize } from "../bundle-size";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 interface Roots {
     /** Each certificate once, in canonical PEM, without any other text. */
@@ -17,8 +18,7 @@ interface Roots {
 /** @throws PortcullisError `InvalidInput`, which quotes nothing of the text but a certificate's common name */
 export function parseRoots(input: unknown, now: Date): Roots {
     if (typeof input !== "string" || input.trim() === "") {
-        const remedy =
-            "Give the PEM text of at least one root certificate. An OfflineAuthority has none until it is signed: use its `whenSigned`.";
+        const remedy = `Give the PEM text of at least one root certificate. An OfflineAuthority has none until it is signed: use its ${nameArgument("whenSigned")}.`;
         throw invalidInput("roots", "The value is empty, or is not text.", remedy);
     }
     const pem = checkTrustedRoots(input, now).join("");

@@ -11,6 +11,7 @@ import type { GivenAuthorityArgs, MadeAuthorityArgs } from "./args";
 import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";
 import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** An authority whose client certificates the account's API access rules accept. */
 export interface AcceptedAuthority {
@@ -117,15 +118,15 @@ export function findIssuer<T extends { readonly label: string }>(
         throw new PortcullisError({
             code: "InvalidInput",
             property: "authority",
-            problem: `authority.certificates has no certificate ${label === undefined ? "at all" : `labelled "${label}"`}.`,
-            remedy: "Give at least one certificate, and name one of them in `authority.issuer`.",
+            problem: `${spellArgument("authority.certificates")} has no certificate ${label === undefined ? "at all" : `labelled "${label}"`}.`,
+            remedy: `Give at least one certificate, and name one of them in ${nameArgument("authority.issuer")}.`,
         });
     }
     return issuer;
 }
 
 const AMBIGUOUS_ISSUER_WARNING =
-    "AccountMfa: set `authority.issuer` to the label of the certificate whose key is in `authority.privateKeyFile`. " +
+    `AccountMfa: set ${quoteArgument("authority.issuer")} to the label of the certificate whose key is in ${quoteArgument("authority.privateKeyFile")}. ` +
     "Otherwise the first certificate is tried, and their order depends on the program's language.";
 
 /** Returns the certificate that matches the key. Falls back to the first, so that issuing reports the mismatch. */

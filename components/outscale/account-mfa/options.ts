@@ -6,6 +6,7 @@ import {
     validateOptions,
     type UnsupportedOptions,
 } from "../../../provider/engine/classes/options";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /**
  * Children inherit Pulumi's `protect` option, so without this override no client could be removed. `destroy` is still
@@ -17,12 +18,12 @@ export const UNPROTECTED = { protect: false } as const;
 export const HIDE_DIFFS = { hideDiffs: ["*"] };
 
 const NOT_INHERITED_REMEDY = "Pulumi does not pass this option on to a component's resources. Remove it.";
-const ROTATE_REMEDY = "Remove the option. For new keys and certificates, raise `authority.generation`.";
+const ROTATE_REMEDY = `Remove the option. For new keys and certificates, raise ${quoteArgument("authority.generation")}.`;
 const VERSION_REMEDY = "The installed version of the package is used. Remove the option.";
 
 const REMEDY_BY_OPTION: UnsupportedOptions = {
     ...TIMEOUT_OPTIONS,
-    ignoreChanges: "Remove the option. To keep a rule that was made by hand, list it in `knownRules`.",
+    ignoreChanges: `Remove the option. To keep a rule that was made by hand, list it in ${quoteArgument("knownRules")}.`,
     replaceOnChanges: ROTATE_REMEDY,
     replacementTrigger: ROTATE_REMEDY,
     replaceWith: ROTATE_REMEDY,
@@ -31,7 +32,7 @@ const REMEDY_BY_OPTION: UnsupportedOptions = {
     additionalSecretOutputs:
         "Remove the option. Keys are always encrypted. To encrypt other values, use `pulumi.secret`.",
     hideDiffs: NOT_INHERITED_REMEDY,
-    envVarMappings: "Set the option on a `Provider`, and pass that provider in `providers`.",
+    envVarMappings: `Set the option on a \`Provider\`, and pass that provider in ${quoteArgument("providers")}.`,
     version: VERSION_REMEDY,
     pluginDownloadURL: VERSION_REMEDY,
 };

@@ -1,6 +1,7 @@
 /** Finds the clients and access keys that AccountMfa's arguments refer to by name. */
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { AccountMfaArgs } from "./args";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** The part of a client that is needed to validate a reference to it. */
 interface NamedClient {
@@ -14,7 +15,7 @@ export function findClient<T extends NamedClient>(name: string, clients: readonl
     throw new PortcullisError({
         code: "InvalidInput",
         property,
-        problem: `\`${property}\` names the client "${name}", which is not in \`clients\`.`,
+        problem: `${nameArgument(property)} names the client "${name}", which is not in ${nameArgument("clients")}.`,
         remedy: `Use one of: ${clients.map((candidate) => candidate.name).join(", ") || "(none declared)"}.`,
     });
 }
@@ -30,7 +31,7 @@ export function findClientWithKey<T extends NamedClient>(
     throw new PortcullisError({
         code: "InvalidInput",
         property,
-        problem: `\`${property}\` needs the private key of the client "${name}", which is not available.`,
+        problem: `${nameArgument(property)} needs the private key of the client "${name}", which is not available.`,
         remedy: "Use a client whose private key is available. For a key on a smart card or in an HSM, configure that tool by hand.",
     });
 }
@@ -42,7 +43,7 @@ export function findOperator<T extends NamedClient>(name: string, clients: reado
         code: "InvalidInput",
         property: "operator",
         problem: `The client "${name}" cannot be the operator: its private key is not available.`,
-        remedy: "Use a client whose private key is available. Or remove `operator`, and set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY to this client's files. Pulumi cannot use a key on a smart card.",
+        remedy: `Use a client whose private key is available. Or remove ${nameArgument("operator")}, and set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY to this client's files. Pulumi cannot use a key on a smart card.`,
     });
 }
 
@@ -52,8 +53,8 @@ export function findAccessKey<Key>(accessKey: string, keys: ReadonlyMap<string, 
     throw new PortcullisError({
         code: "InvalidInput",
         property: argPath,
-        problem: `\`${argPath}\` names the access key "${accessKey}", which is not in \`accessKeys\`.`,
-        remedy: `Use one of: ${[...keys.keys()].join(", ") || "(none declared)"}; or set \`accessKeyId\` and \`secretKey\`.`,
+        problem: `${nameArgument(argPath)} names the access key "${accessKey}", which is not in ${nameArgument("accessKeys")}.`,
+        remedy: `Use one of: ${[...keys.keys()].join(", ") || "(none declared)"}; or set ${nameArgument("accessKeyId")} and ${nameArgument("secretKey")}.`,
     });
 }
 

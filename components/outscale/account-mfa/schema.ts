@@ -32,6 +32,7 @@ import { allowNoValue, limitList, schemaFor, type Settings } from "../../shared/
 import type { AccountMfaArgs, CertificateRuleArgs } from "./args";
 import { findIssuer, listGenerations } from "./authority";
 import { findAccessKey, findClient, findClientWithKey, findOperator, isProtectedClient } from "./references";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 type Args = Required<AccountMfaArgs>;
 
@@ -129,7 +130,7 @@ function checkLabels({ authority, rules }: Values, refuse: Refuse): void {
     if (duplicate !== undefined)
         refuse(
             "rules",
-            `Two combinations of rule and CA would have the same name, "${duplicate}". Choose other names in \`rules\`, or other labels in \`authority.certificates\`.`,
+            `Two combinations of rule and CA would have the same name, "${duplicate}". Choose other names in ${nameArgument("rules")}, or other labels in ${nameArgument("authority.certificates")}.`,
         );
     if ("certificates" in authority)
         findIssuer(
@@ -150,7 +151,7 @@ function checkIssuedClients(args: Values, refuse: Refuse): void {
         if (!canIssue)
             refuse(
                 property,
-                `Cannot issue a certificate for the client "${name}": the CA has no private key. Set \`authority.privateKeyPem\` or \`authority.privateKeyFile\`, or the client's own \`certificatePem\`.`,
+                `Cannot issue a certificate for the client "${name}": the CA has no private key. Set ${nameArgument("authority.privateKeyPem")} or ${nameArgument("authority.privateKeyFile")}, or the client's own ${nameArgument("certificatePem")}.`,
             );
         const changes = {
             ...(!isGiven(client, "commonName") && { commonName: name }),
@@ -208,7 +209,7 @@ function checkTrustedSession(args: Values, refuse: Refuse): void {
     if (addressRule !== undefined)
         refuse(
             addressRule,
-            `\`${addressRule}\` requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove \`${addressRule}\`.`,
+            `${nameArgument(addressRule)} requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove ${nameArgument(addressRule)}.`,
         );
     const maximum = ifKnown(session, "maxAccessKeyExpiration");
     const audit = {
@@ -222,7 +223,7 @@ function checkTrustedSession(args: Values, refuse: Refuse): void {
         if (!isGiven(key, "lifetime") && !isGiven(key, "expirationDate"))
             refuse(
                 `accessKeys["${name}"]`,
-                `The access key "${name}" would never expire, but in a trusted session every key must. Set its \`lifetime\` or \`expirationDate\`.`,
+                `The access key "${name}" would never expire, but in a trusted session every key must. Set its ${nameArgument("lifetime")} or ${nameArgument("expirationDate")}.`,
             );
         if (
             maximum !== undefined &&
@@ -230,7 +231,7 @@ function checkTrustedSession(args: Values, refuse: Refuse): void {
         )
             refuse(
                 `accessKeys["${name}"].lifetime`,
-                `The access key "${name}" would last ${lifetime}, but every key must expire within the maximum of ${maximum}. Shorten \`lifetime\`, or lengthen \`trustedSession.maxAccessKeyExpiration\`.`,
+                `The access key "${name}" would last ${lifetime}, but every key must expire within the maximum of ${maximum}. Shorten ${nameArgument("lifetime")}, or lengthen ${nameArgument("trustedSession.maxAccessKeyExpiration")}.`,
             );
     }
 }

@@ -14,6 +14,7 @@ import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
 import type { Setup } from "./setup";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** Warns in previews about problems that can be found without credentials or API calls. */
 export function warnAboutSettings(component: pulumi.Resource): void {
@@ -34,7 +35,7 @@ export function warnAboutOperator(
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): void {
     if (refusedName === undefined || !pulumi.runtime.isDryRun()) return;
-    const message = `Pulumi would present the certificate of "${refusedName}", which no rule admits. Add its common name to a rule's \`cns\`, or \`pulumi up\` only works from an address that needs no certificate.`;
+    const message = `Pulumi would present the certificate of "${refusedName}", which no rule admits. Add its common name to a rule's ${nameArgument("cns")}, or \`pulumi up\` only works from an address that needs no certificate.`;
     pulumi.output(savedOutputs.then((outputs) => outputs === undefined)).apply((isNew) => {
         if (isNew) warn(message, parent);
     });
@@ -55,7 +56,7 @@ export function warnAboutOtherRules(
             if (unexpected.length === 0) return;
             const message =
                 `The account has rules that this program does not manage, and they admit callers too: ${unexpected.join("; ")}. ` +
-                "Delete those you do not want, and list the others in `knownRules`.";
+                `Delete those you do not want, and list the others in ${nameArgument("knownRules")}.`;
             warn(message, component);
         });
 }
@@ -97,8 +98,8 @@ export function trackExposedAuthorities(
         warnHolders(
             `The CA's private key is in the state${isMade ? "" : " or the configuration"}. Anyone who can decrypt it`,
             isMade
-                ? "Set `authority.privateKeyFile`. On a deployed stack, also raise `authority.generation`."
-                : "Replace `authority.privateKeyPem` with `authority.privateKeyFile`. On a deployed stack, do so with a new CA.",
+                ? `Set ${nameArgument("authority.privateKeyFile")}. On a deployed stack, also raise ${nameArgument("authority.generation")}.`
+                : `Replace ${nameArgument("authority.privateKeyPem")} with ${nameArgument("authority.privateKeyFile")}. On a deployed stack, do so with a new CA.`,
         );
     return pulumi
         .output({ all: ids, inStack: isInStack ? idsWithKey : [] })
@@ -107,10 +108,15 @@ export function trackExposedAuthorities(
             const exposed = all.filter((id) => inStack.includes(id) || saved.includes(id));
             for (const [index, { label }] of accepted.entries()) {
                 if (isInStack || !saved.includes(all[index])) continue;
-                const begin = index > 0 ? "" : isMade ? "Raise `authority.generation`. " : "Add a new CA. ";
+                const begin =
+                    index > 0
+                        ? ""
+                        : isMade
+                          ? `Raise ${nameArgument("authority.generation")}. `
+                          : "Add a new CA. ";
                 const end = isMade
-                    ? "set `authority.keepPrevious: false`"
-                    : `remove "${label}" from \`authority.certificates\``;
+                    ? `set ${nameArgument("authority.keepPrevious", "false")}`
+                    : `remove "${label}" from ${nameArgument("authority.certificates")}`;
                 warnHolders(
                     `The CA "${label}" is still accepted, and its private key was in the state${isMade ? "" : " or the configuration"}. Anyone who can decrypt an earlier copy`,
                     `${begin}Once everyone uses a certificate from the new CA, ${end}.`,

@@ -26,7 +26,7 @@ import { inform, warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
 import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
-import { chooseWording, getNaming, nameProperty } from "../../../provider/shared/text/naming";
+import { chooseWording, getNaming, nameProperty, spellArgument } from "../../../provider/shared/text/naming";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
 export type AuthorityStage = "requests" | "signed";
@@ -163,7 +163,7 @@ export class OfflineAuthority extends Component {
         const result = checkSignedArgs(signed);
         const expired = result.problems.filter(({ isExpired }) => isExpired === true);
         for (const { property, problem, remedy } of [...expired, ...result.warnings]) {
-            warn(`${property}: ${problem} ${remedy}`, this);
+            warn(`${spellArgument(property)}: ${problem} ${remedy}`, this);
         }
         const { intermediate = "", root = "" } = result.certificates;
         const exhausted = findExhaustedAuthority(
@@ -180,7 +180,7 @@ export class OfflineAuthority extends Component {
     private createForDevelopment(name: string, args: OfflineAuthorityArgs): Hierarchy {
         if (args.intermediate.permittedDnsDomains !== undefined)
             inform(
-                "permittedDnsDomains is not applied: @pulumi/tls does not support name constraints.",
+                `${spellArgument("permittedDnsDomains")} is not applied: @pulumi/tls does not support name constraints.`,
                 this,
             );
         return createDevelopmentHierarchy(name, args, {

@@ -16,7 +16,7 @@ import { normaliseRequest } from "../../../provider/pki/x509/request";
 import { findChildFailures } from "../../shared/arguments/child-checks";
 import type { OfflineAuthorityArgs, RevocationArgs, SignedArgs } from "./args";
 import { SIGNED_TIERS } from "./signing-steps";
-import { nameProperty } from "../../../provider/shared/text/naming";
+import { nameProperty, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const revocationSchema = schemaFor<RevocationArgs>()
     .fields({
@@ -37,12 +37,12 @@ const revocationSchema = schemaFor<RevocationArgs>()
                 isGiven(args, "vpcEndpointIds") &&
                 (!isGiven(args, "bucketName") || args.vpcEndpointIds?.length === 0),
             "vpcEndpointIds",
-            "This argument needs `bucketName`, and at least one endpoint. Add those, or leave it out.",
+            `This argument needs ${quoteArgument("bucketName")}, and at least one endpoint. Add those, or leave it out.`,
         ),
         refuseIf(
             (args) => isGiven(args, "region") && !isGiven(args, "bucketName"),
             "region",
-            "This argument needs `bucketName`. Add that, or leave it out.",
+            `This argument needs ${quoteArgument("bucketName")}. Add that, or leave it out.`,
         ),
         rule(({ url, bucketName }, refuse) => {
             const { hostname } = new URL(normaliseListFolder(url));
@@ -50,7 +50,7 @@ const revocationSchema = schemaFor<RevocationArgs>()
             if (bucketName !== undefined && isOnS3 && !hostname.startsWith(`${bucketName}.s3.`))
                 refuse(
                     "url",
-                    `The URL is not the address of \`bucketName\`. Use "http://${bucketName}.s3.<region>.amazonaws.com".`,
+                    `The URL is not the address of ${quoteArgument("bucketName")}. Use "http://${bucketName}.s3.<region>.amazonaws.com".`,
                 );
         }),
     );
@@ -71,12 +71,12 @@ export function createAuthoritySchema(name: string): typeof argsSchema {
         offlineRule(({ intermediate }, refuse) => {
             const hasRequest = isGiven(intermediate, "request");
             const problem = hasRequest
-                ? "privateKeyFile and request cannot be combined."
+                ? `${spellArgument("privateKeyFile")} and request cannot be combined.`
                 : "The intermediate's key is missing.";
             if (hasRequest === isGiven(intermediate, "privateKeyFile"))
                 refuse(
                     "intermediate",
-                    `${problem} Give either privateKeyFile, for a key in an encrypted file, or request, a CSR for a key that is elsewhere.`,
+                    `${problem} Give either ${spellArgument("privateKeyFile")}, for a key in an encrypted file, or request, a CSR for a key that is elsewhere.`,
                 );
         }),
         offlineRule((args, refuse) => {

@@ -11,7 +11,7 @@ import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { readRequest } from "../../../provider/pki/x509/request";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { chooseWording } from "../../../provider/shared/text/naming";
+import { chooseWording, quoteArgument } from "../../../provider/shared/text/naming";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { DeployedContext } from "../../shared/labels";
 import { knowsStackKeys, LOST_STATE_HINT } from "../keep-signed";
@@ -38,7 +38,7 @@ export async function checkSignedKeys(
         if (deployed.some(({ outputs }) => hasOtherFaults || mayHaveKey(outputs, pem))) return undefined;
         const step =
             deployed.length === 0
-                ? `${chooseWording("Leave it out", "Move it away, with any issuer.pem")}, run \`pulumi up\`, and sign the CSR in the output \`requests.${tier}\`. ${LOST_STATE_HINT}`
+                ? `${chooseWording("Leave it out", "Move it away, with any issuer.pem")}, run \`pulumi up\`, and sign the CSR in the output ${quoteArgument(`requests.${tier}`)}. ${LOST_STATE_HINT}`
                 : `Replace it with a certificate for this CSR: pulumi stack export | jq -r '.deployment.resources[] | select(.urn | endswith("::${name}-${tier}-request")).outputs.requestPem'`;
         const problem = `The certificate is for a key that this stack does not have. ${step}`;
         return tier === "server" ? problem : checkKeyFile(intermediate.privateKeyFile, pem, problem);

@@ -1,6 +1,7 @@
 /** Tells the user which of OfflineAuthority's certificates still need signing, and the exact commands to run. */
 import { formatSignCommand } from "../../../provider/pki/offline/tiers";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 /** The levels of the PKI, from the root down. Their certificates are signed offline, then passed in `signed`. */
 export const SIGNED_TIERS = ["root", "intermediate", "server"] as const;
@@ -14,7 +15,9 @@ const buildListSteps = (isFromFiles: boolean) => [
     {
         command:
             "portcullis sign crl --ca intermediate-ca.pem --key intermediate-ca-key.pem --out intermediate.crl",
-        note: isFromFiles ? "keep both CRLs with the certificates" : "add both CRLs to revocation.lists",
+        note: isFromFiles
+            ? "keep both CRLs with the certificates"
+            : `add both CRLs to ${spellArgument("revocation.lists")}`,
     },
 ];
 
@@ -58,7 +61,7 @@ function buildSteps({ intermediate, revocation }: OfflineAuthorityArgs) {
                 crlUrl: revocation?.url,
                 out: "intermediate-ca.pem",
             }),
-            note: "save the output requests.intermediate as intermediate.csr",
+            note: `save the output ${spellArgument("requests.intermediate")} as intermediate.csr`,
         },
         server: {
             command: formatSignCommand("server", {
@@ -67,7 +70,7 @@ function buildSteps({ intermediate, revocation }: OfflineAuthorityArgs) {
                 key: "intermediate-ca-key.pem",
                 out: "vault.pem",
             }),
-            note: `save the output requests.server as vault.csr; the intermediate's key is ${keyLocation}`,
+            note: `save the output ${spellArgument("requests.server")} as vault.csr; the intermediate's key is ${keyLocation}`,
         },
     };
 }

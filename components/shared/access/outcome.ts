@@ -14,6 +14,7 @@ import { findLeftOut } from "./left-out";
 import type { Outcome } from "./record";
 import { listRecreated } from "./replacements";
 import type { RecordContent } from "./stored-access";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /** Asks the grants what the run has done to them. If one was left out, the record keeps what it has. */
 export async function examineGrants(
@@ -38,15 +39,14 @@ export async function examineGrants(
     ]);
     if (unexplained.length > 0)
         warn(
-            `What is deployed differs from the program in ${formatItems(unexplained)}, and \`status\` lists the program's version. That is expected under a transform or \`ignoreChanges\`. Otherwise run \`pulumi up\` without \`--target\` or \`--exclude\`.`,
+            `What is deployed differs from the program in ${formatItems(unexplained)}, and \`status\` lists the program's version. That is expected under a transform or ${quoteArgument("ignoreChanges")}. Otherwise run \`pulumi up\` without \`--target\` or \`--exclude\`.`,
             context.parent,
         );
     const declared = await listDeclaredValues([...grants.listOwn(), ...grants.keys], unapplied);
     const outcome = { content, recreated, applied, declared };
     if (leftOut.length === 0) return outcome;
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;
-    const remedy =
-        "Run `pulumi up` without the `--target`, `--exclude`, `ignoreChanges` or transform that keeps it from the grant. Or deploy the previous program.";
+    const remedy = `Run \`pulumi up\` without the \`--target\`, \`--exclude\`, ${quoteArgument("ignoreChanges")} or transform that keeps it from the grant. Or deploy the previous program.`;
     if (pulumi.runtime.isDryRun() && leftOut.some(({ isBypassed }) => isBypassed))
         throw new PortcullisError({
             code: "Lockout",

@@ -5,6 +5,7 @@ import { ARGUMENTS } from "../../../generated/component-arguments";
 import type { ArgumentSpecs, ArgumentSpec, ValueSpec } from "./description";
 import { normalizeValue } from "./normalize-args";
 import { isDeferred, isObject } from "./type-guards";
+import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export function describeArgs(type: string): ValueSpec & { readonly of: ArgumentSpecs } {
     const specs = ARGUMENTS[type];
@@ -45,8 +46,8 @@ function checkObject(
         const suggestion = suggestName(name.replaceAll("_", ""), unsetNames);
         const advice =
             suggestion === undefined
-                ? `Remove it, or use one of: ${names.join(", ")}.`
-                : `Did you mean \`${suggestion}\`?`;
+                ? `Remove it, or use one of: ${names.map(spellArgument).join(", ")}.`
+                : `Did you mean ${quoteArgument(suggestion)}?`;
         failures.push({ property: `${prefix}${name}`, reason: `Unknown argument. ${advice}` });
     }
 }
@@ -144,8 +145,8 @@ function checkVariants(
             const own = listRequired(chosen).find((each) => !(each in other)) ?? listRequired(chosen)[0];
             const reason =
                 own === undefined
-                    ? `Only valid with \`${needed}\`. Set that too, or remove \`${name}\`.`
-                    : `Cannot be combined with the given \`${own}\`. Remove or change one of them.`;
+                    ? `Only valid with ${quoteArgument(String(needed))}. Set that too, or remove ${quoteArgument(name)}.`
+                    : `Cannot be combined with the given ${quoteArgument(own)}. Remove or change one of them.`;
             failures.push({ property: `${path}.${name}`, reason });
         }
         return;
@@ -165,7 +166,9 @@ function listRequired(variant: Variant): readonly string[] {
 }
 
 function formatVariants(variants: readonly Variant[]): string {
-    return variants.map((variant) => `{ ${listRequired(variant).join(", ")} }`).join(" or ");
+    return variants
+        .map((variant) => `{ ${listRequired(variant).map(spellArgument).join(", ")} }`)
+        .join(" or ");
 }
 
 function matchesVariant(value: Readonly<Record<string, unknown>>, variant: Variant): boolean {

@@ -1,5 +1,6 @@
 /** Decides whether an object in the cluster stands in the way of a claim, and says what to do about it. */
 import type { Claim } from "./claims";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /** cert-manager and trust-manager mark what they write with the name of the Certificate or the Bundle. */
 export const CERTIFICATE_ANNOTATION = "cert-manager.io/certificate-name";
@@ -24,11 +25,11 @@ export interface Conflict {
 
 const RENAME = "Use another name or namespace";
 const REMEDIES: Readonly<Record<string, string>> = {
-    ServiceAccount: "To use it as it is, set `createServiceAccount: false`",
+    ServiceAccount: `To use it as it is, set ${quoteArgument("createServiceAccount", "false")}`,
     ClusterIssuer: `${RENAME}, or leave this issuer out and give GatewayTls its name`,
     Issuer: `${RENAME}, or leave this issuer out and give GatewayTls its name`,
-    Gateway: "Set another `gatewayName`, or add listeners to it with `parentGateway`",
-    Bundle: "Set another `configMapName`",
+    Gateway: `Set another ${quoteArgument("gatewayName")}, or add listeners to it with ${quoteArgument("parentGateway")}`,
+    Bundle: `Set another ${quoteArgument("configMapName")}`,
 };
 export const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
 
@@ -55,16 +56,16 @@ export function findConflict(claim: Claim, live: LiveObject, upserts: boolean): 
             // Each of our Certificates is named after its Secret, which outlives it.
             if (live.certificate === name) return undefined;
             const first = live.certificate === "" ? "" : `delete the Certificate "${live.certificate}" and `;
-            const message = `${exists}, and cert-manager would overwrite its key and certificate. Use another secret, or serve this one with \`ownCertificate\`. To let cert-manager overwrite it, ${first}run \`kubectl annotate secret ${target} ${CERTIFICATE_ANNOTATION}=${name}\`.`;
+            const message = `${exists}, and cert-manager would overwrite its key and certificate. Use another secret, or serve this one with ${quoteArgument("ownCertificate")}. To let cert-manager overwrite it, ${first}run \`kubectl annotate secret ${target} ${CERTIFICATE_ANNOTATION}=${name}\`.`;
             return { isRefused: true, message };
         }
         case "trust-manager": {
             if (live.bundle === name) return undefined;
-            const message = `${exists}. trust-manager would overwrite it, and it would be deleted with the Bundle. Set another \`configMapName\`, or leave that namespace out. To let trust-manager overwrite it, run \`kubectl label configmap ${target} ${BUNDLE_LABEL}=${name}\`.`;
+            const message = `${exists}. trust-manager would overwrite it, and it would be deleted with the Bundle. Set another ${quoteArgument("configMapName")}, or leave that namespace out. To let trust-manager overwrite it, run \`kubectl label configmap ${target} ${BUNDLE_LABEL}=${name}\`.`;
             return { isRefused: true, message };
         }
         case "helm": {
-            const message = `The ${formatObject({ ...claim, kind: "Helm release" })} exists already, so Helm will refuse to install it. To use it as it is, set \`certManager.existingVersion\`.`;
+            const message = `The ${formatObject({ ...claim, kind: "Helm release" })} exists already, so Helm will refuse to install it. To use it as it is, set ${quoteArgument("certManager.existingVersion")}.`;
             return { isRefused: false, message };
         }
         case "provider": {

@@ -8,6 +8,7 @@ import type {
     StoredOutputs,
 } from "../../../provider/engine/classes/stack-state";
 import { tryParseJson } from "../../../provider/shared/json";
+import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export interface DeployedChild extends StoredOutputs {
     readonly urn: string;
@@ -40,8 +41,7 @@ export interface Identity {
 }
 
 export const RECORD_SUFFIX = "access";
-const ALIAS_REMEDY =
-    'Give the component itself the option `aliases: [{ name: "<its former name>" }]`, or deploy once without renaming or moving it.';
+const ALIAS_REMEDY = `Give the component itself the option ${quoteArgument("aliases", `[{ ${spellArgument("name")}: "<its former name>" }]`)}, or deploy once without renaming or moving it.`;
 
 const storedIdentitySchema = z.object({
     urn: z.string(),

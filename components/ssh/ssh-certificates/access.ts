@@ -19,6 +19,7 @@ import type { CertificatesConfig } from "./config";
 import { listNetworks } from "./networks";
 import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gains";
 import { readLifetime, readList, readText } from "../../shared/access/setting-values";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** The certificates that one authority issues. */
 interface Issuance {
@@ -112,7 +113,7 @@ function describeGates(
             protectBy: ["address"],
             ...(unknown.length > 0 && { unknown }),
             unchecked: [...UNCHECKED_ON_WORKERS, signing],
-            fix: `keep the old value in \`authorities\`, \`principals\` or \`sourceAddresses\` beside the new one. Deploy, log in, and only then remove the old one. ${TAG_FIX}`,
+            fix: `keep the old value in ${nameArgument("authorities")}, ${nameArgument("principals")} or ${nameArgument("sourceAddresses")} beside the new one. Deploy, log in, and only then remove the old one. ${TAG_FIX}`,
             briefRecovery: "Correct the program, and run `pulumi up`, which needs no SSH.",
             recovery:
                 "Correct the program and run `pulumi up`: it reaches the workers through Systems Manager, and needs none of your logins.",

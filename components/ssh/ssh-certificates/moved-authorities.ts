@@ -2,9 +2,9 @@
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
-const HOW_TO_MOVE =
-    "declare a second SshCertificates with the new setting, switch the clients to its `signer`, and then remove this one.";
+const HOW_TO_MOVE = `declare a second SshCertificates with the new setting, switch the clients to its ${quoteArgument("signer")}, and then remove this one.`;
 
 const MOUNT_TYPE = "vault:index/mount:Mount";
 
@@ -54,8 +54,11 @@ export function refuseMovedAuthorities(
     const [deployedPath] = deployedLocations;
     const [location, remedy] =
         deployedPath === undefined
-            ? ["in KMS", "Remove `vault`"]
-            : [`in Vault at "${deployedPath}"`, `Set vault: { mounts: "${deployedPath}" }`];
+            ? ["in KMS", `Remove ${nameArgument("vault")}`]
+            : [
+                  `in Vault at "${deployedPath}"`,
+                  `Set vault: { ${spellArgument("mounts")}: "${deployedPath}" }`,
+              ];
     const reason = `The CAs are ${location}, and their keys cannot move: they would be deleted while clients still use them. ${remedy}. To move, ${HOW_TO_MOVE}`;
     throw invalidArgsError("SshCertificates", name, [{ property: "vault", reason }]);
 }

@@ -13,6 +13,7 @@ import { limitList, schemaFor } from "../../shared/arguments/schema";
 import { checkVpc, createNameRule, createWorkerFields, rolesField } from "../worker-arguments";
 import type { SshCertificatesArgs, SshVaultArgs } from "./args";
 import { listNetworks } from "./networks";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** In bytes: Lambda's limit for environment variables, and the least that each authority adds to those variables. */
 const [MAX_ENVIRONMENT_SIZE, AUTHORITY_SIZE] = [4_096, 275];
@@ -98,6 +99,6 @@ export const createCertificatesSchema = (name: string) =>
                     return !isGiven(args, "vault") && size > MAX_ENVIRONMENT_SIZE;
                 },
                 "principals",
-                "`principals`, `command`, `sourceAddresses` and `authorities` together exceed the 4 KB that Lambda allows for the signer's settings. Shorten one of these arguments, or split the principals between two components.",
+                `${nameArgument("principals")}, ${nameArgument("command")}, ${nameArgument("sourceAddresses")} and ${nameArgument("authorities")} together exceed the 4 KB that Lambda allows for the signer's settings. Shorten one of these arguments, or split the principals between two components.`,
             ),
         );

@@ -8,6 +8,7 @@ import { formatContents } from "../../vault/ownership/decision";
 import { VaultReader } from "../../vault/ownership/reader";
 import { findDeletionObstacle, shouldRetain } from "../../vault/ownership/retention";
 import { describeAuthority, NO_CRITICAL_OPTIONS } from "./vault-authorities";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const ownRoleSchema = z.object({ allowed_critical_options: z.literal(NO_CRITICAL_OPTIONS) });
 
@@ -49,7 +50,7 @@ export async function checkVaultClaims(
             what: `The mount "${toPath(authority)}"`,
             property: "vault.mounts",
             // The parent path cannot change once it is deployed.
-            ...(deployed.length > 0 && { alternative: "use another name in `authorities`" }),
+            ...(deployed.length > 0 && { alternative: `use another name in ${nameArgument("authorities")}` }),
             async find() {
                 const found = await reader.findMount("sys/mounts", toPath(authority), "ssh");
                 if (found?.description !== describeAuthority(name, authority)) return found;
@@ -70,7 +71,7 @@ export async function checkVaultClaims(
         ...removed.map((path) => ({
             what: `The mount "${path}"`,
             property: "authorities",
-            alternative: `keep it in \`authorities\`, or first ${describeMove(path)}`,
+            alternative: `keep it in ${nameArgument("authorities")}, or first ${describeMove(path)}`,
             find: async () => findDeletionObstacle(await listForeign(path)),
         })),
     ]);
@@ -82,7 +83,7 @@ export async function checkVaultClaims(
     const neighbours = below.filter((path) => !deployed.includes(path)).map((path) => `"${path}"`);
     if (neighbours.length > 0)
         report(
-            `vault.mounts: The output \`vault.policy\` also allows signing with a role "${VAULT_ROLE}" of ${formatContents(neighbours)}, which this component did not create. Use a path that has no other mounts below it.`,
+            `${spellArgument("vault.mounts")}: The output ${nameArgument("vault.policy")} also allows signing with a role "${VAULT_ROLE}" of ${formatContents(neighbours)}, which this component did not create. Use a path that has no other mounts below it.`,
         );
     const retained = new Set<string>();
     for (const authority of kept) {

@@ -10,6 +10,7 @@ import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gain
 import { readLifetime, type ReadValue } from "../../shared/access/setting-values";
 import type { RotationConfig } from "./config";
 import { parseRotationSchedule } from "./schedule";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** Where the key is installed, and with which options of `authorized_keys`. */
 export interface Installation {
@@ -40,8 +41,7 @@ export function describeAccess(
     const toExpiry = (at: string): Expiry => ({
         what: `the \`expiry-time\` of the SSH key of "${name}"`,
         at,
-        renewal:
-            "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`. A rotation does not extend it.",
+        renewal: `Set a later \`expiry-time\` in ${nameArgument("keyOptions")}, or remove it, and run \`pulumi up\`. A rotation does not extend it.`,
         afterExpiry: EXPIRED_SSH_STEP,
     });
     return {
@@ -67,7 +67,7 @@ export function describeLogins(name: string, installations: readonly Installatio
     );
     const hasUnknownOptions = entries.some(({ conditions }) => "unknownOptions" in conditions);
     const optionsFix = hasUnknownOptions
-        ? "remove the unknown option from `keyOptions`, or try it on one worker and then confirm the change. For another network, keep"
+        ? `remove the unknown option from ${nameArgument("keyOptions")}, or try it on one worker and then confirm the change. For another network, keep`
         : "keep";
     return {
         id: LOGINS_GATE,
@@ -79,10 +79,9 @@ export function describeLogins(name: string, installations: readonly Installatio
             "who else can read the secret",
             ...(hasPatterns ? ["which addresses the patterns in `from=` match"] : []),
         ],
-        fix: `${optionsFix} the old network in the \`from=\` of \`keyOptions\` beside the new one. Deploy, rotate the key, log in, and only then remove the old one. For another \`user\`, make sure that no client needs the old one, and then confirm the change. ${TAG_FIX}`,
+        fix: `${optionsFix} the old network in the \`from=\` of ${nameArgument("keyOptions")} beside the new one. Deploy, rotate the key, log in, and only then remove the old one. For another ${nameArgument("user")}, make sure that no client needs the old one, and then confirm the change. ${TAG_FIX}`,
         briefRecovery: "Correct the program, and run `pulumi up`, which needs no SSH.",
-        recovery:
-            "Correct the program and run `pulumi up`: it reaches the workers through Systems Manager, and needs none of your logins. New `keyOptions` reach them with the next rotation or hourly check.",
+        recovery: `Correct the program and run \`pulumi up\`: it reaches the workers through Systems Manager, and needs none of your logins. New ${nameArgument("keyOptions")} reach them with the next rotation or hourly check.`,
     };
 }
 

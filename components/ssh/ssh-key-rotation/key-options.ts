@@ -3,6 +3,7 @@ import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import { parseFromOption, type Origin } from "./from-option";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export interface KeyOptions {
     /** From where the key logs in. Empty if there are problems. */
@@ -85,7 +86,7 @@ export function checkKeyOptions(
             `"${option}" is not a known option. If the workers' sshd does not know it either, it rejects the key.`,
     );
     const doubts = hide([...warnings, ...unknown], "sshd may reject or ignore some of the options. ");
-    return [...reasons, ...doubts].map((warning) => `keyOptions: ${warning}`);
+    return [...reasons, ...doubts].map((warning) => `${spellArgument("keyOptions")}: ${warning}`);
 }
 
 export function parseKeyOptions(keyOptions: string): KeyOptions {

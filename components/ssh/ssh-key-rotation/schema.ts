@@ -12,6 +12,7 @@ import { checkVpc, createNameRule, createWorkerFields, rolesField } from "../wor
 import type { RotationAlarmsArgs, SshKeyRotationArgs } from "./args";
 import { MAX_FILTER_PATTERN_LENGTH, buildUnexpectedReadPattern } from "./patterns";
 import { parseRotationSchedule } from "./schedule";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 const HOUR = 3_600_000;
 
@@ -91,6 +92,6 @@ export const createRotationSchema = (name: string, given: SshKeyRotationArgs) =>
                     );
                 },
                 "alarms.trailLogGroup",
-                "The alarm's log filter lists all readers, and would be longer than CloudWatch allows. Use fewer readers, or remove trailLogGroup.",
+                `The alarm's log filter lists all readers, and would be longer than CloudWatch allows. Use fewer readers, or remove ${spellArgument("trailLogGroup")}.`,
             ),
         );

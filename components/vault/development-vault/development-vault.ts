@@ -13,6 +13,7 @@ import type { DevelopmentVaultArgs } from "./args";
 import { buildClusterArgs, buildPkiArgs } from "./parts";
 import { createDevelopmentSchema } from "./schema";
 import { Component } from "../../shared/component";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /**
  * A Vault to try things out, which one `pulumi up` deploys from a machine that reaches the VPC. It has one on-demand
@@ -88,7 +89,7 @@ export class DevelopmentVault extends Component {
             hierarchy.signIssuer,
         );
         inform(
-            "For development only: the keys of the root CA and of the administrator are in the state, and one node has the only copy of the data. To sign in, run the output `environment` in your shell, then `bao login -method=cert`.",
+            `For development only: the keys of the root CA and of the administrator are in the state, and one node has the only copy of the data. To sign in, run the output ${quoteArgument("environment")} in your shell, then \`bao login -method=cert\`.`,
             this,
         );
 

@@ -1,6 +1,6 @@
 /** Decides whose an existing object in Vault is, where "create" overwrites (docs/adr/0060). */
 import { tryParseJson } from "../../../provider/shared/json";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 
 /** The component that wants to write. */
 export interface Claimant {
@@ -43,7 +43,7 @@ export function decideOwnership(found: Found | Error | undefined, { kind, urn, a
         return {
             status: "foreign",
             reason: "belongs to another component of this stack",
-            wayToTake: `If you renamed or moved this component, add the option \`aliases: ["${owner}"]\`; if the state was lost too, first deploy it once under its former name.`,
+            wayToTake: `If you renamed or moved this component, add the option ${quoteArgument("aliases", `["${owner}"]`)}; if the state was lost too, first deploy it once under its former name.`,
         };
     const reason = owner === undefined ? `was not created by ${kind}` : `is managed by ${owner}`;
     if (foreignContents.length > 0)

@@ -26,7 +26,7 @@ import {
 } from "./parts";
 import { assertCanSignIn, buildSignIn } from "./sign-in";
 import { checkDeployed, claimFolder } from "./stack-checks";
-import { PRODUCTION_PARTS } from "../../../provider/shared/text/naming";
+import { PRODUCTION_PARTS, quoteArgument } from "../../../provider/shared/text/naming";
 
 /** The parts of a ProductionVault that is initialised, with all their outputs. */
 export interface ProductionParts {
@@ -55,7 +55,7 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
     if (seesEnvironment && folder.isServerSigned && args.rebuild !== "nodes") assertCanSignIn(process.env);
     if (args.authority?.revocation === undefined && Object.keys(folder.lists).length > 0)
         warn(
-            "The *.crl files in `folder` are not published. Set `authority.revocation`, or move them away.",
+            `The *.crl files in ${quoteArgument("folder")} are not published. Set ${quoteArgument("authority.revocation")}, or move them away.`,
             parent,
         );
     const checked = guard(() => checkDeployed(context, args, folder));

@@ -2,31 +2,31 @@
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { isObject } from "../../shared/arguments/type-guards";
 import { describeArgs } from "../../shared/arguments/validate-args";
-import { PRODUCTION_PARTS } from "../../../provider/shared/text/naming";
+import { PRODUCTION_PARTS, quoteArgument } from "../../../provider/shared/text/naming";
 
 const PARTS = Object.keys(PRODUCTION_PARTS);
 
 const FOR_DEVELOPMENT = "Leave it out. To try things out, use DevelopmentVault.";
-const FROM_FILES = "Put root-ca.pem, intermediate-ca.pem and vault.pem into `folder`.";
-const FROM_SERVER_NAME = "It follows from `serverName`. For a tunnel, set the top-level `address`.";
+const FROM_FILES = `Put root-ca.pem, intermediate-ca.pem and vault.pem into ${quoteArgument("folder")}.`;
+const FROM_SERVER_NAME = `It follows from ${quoteArgument("serverName")}. For a tunnel, set the top-level ${quoteArgument("address")}.`;
 
 /** What the component sets itself, other than from a top-level argument of the same name. */
 const DERIVED: Readonly<Record<string, string>> = {
     "authority.mode": FOR_DEVELOPMENT,
     "authority.signed": FROM_FILES,
-    "authority.trustedRoots": "Put the roots into trusted-roots.pem in `folder`.",
-    "authority.revocation.lists": "Put the CRLs into `folder`, as *.crl.",
+    "authority.trustedRoots": `Put the roots into trusted-roots.pem in ${quoteArgument("folder")}.`,
+    "authority.revocation.lists": `Put the CRLs into ${quoteArgument("folder")}, as *.crl.`,
     "cluster.mode": FOR_DEVELOPMENT,
     "cluster.tls": FROM_FILES,
-    "cluster.upgrades.address": "Set the top-level `address`.",
+    "cluster.upgrades.address": `Set the top-level ${quoteArgument("address")}.`,
     "initialization.caCertificatePem": "It has the roots in root-ca.pem and trusted-roots.pem. Leave it out.",
-    "initialization.nodes": "Set `cluster.nodes`.",
-    "initialization.autopilot": "Set `cluster.autopilot`.",
-    "initialization.pgpKeys": "Name the keys' files in `shareHolders`.",
-    "initialization.node": "It follows from the roots and `authority.server.dnsNames`. Leave it out.",
+    "initialization.nodes": `Set ${quoteArgument("cluster.nodes")}.`,
+    "initialization.autopilot": `Set ${quoteArgument("cluster.autopilot")}.`,
+    "initialization.pgpKeys": `Name the keys' files in ${quoteArgument("shareHolders")}.`,
+    "initialization.node": `It follows from the roots and ${quoteArgument("authority.server.dnsNames")}. Leave it out.`,
     "initialization.development": FOR_DEVELOPMENT,
     "issuer.address": FROM_SERVER_NAME,
-    "issuer.signed": "Put issuer.pem into `folder`.",
+    "issuer.signed": `Put issuer.pem into ${quoteArgument("folder")}.`,
     "access.address": FROM_SERVER_NAME,
 };
 
@@ -45,7 +45,7 @@ export function findMisplaced(args: unknown): readonly CheckFailure[] {
         const isNamesake = (path: string): boolean => path.split(".").at(-1) === property.split(".").at(-1);
         const places = known
             .filter(isNamesake)
-            .map((path) => `${path.includes(".") ? "" : "the top-level "}\`${path}\``);
+            .map((path) => `${path.includes(".") ? "" : "the top-level "}${quoteArgument(path)}`);
         const [, remedy] =
             Object.entries(DERIVED).find(([path]) =>
                 places.length > 0 ? path === property : path.endsWith(property) && isNamesake(path),

@@ -1,7 +1,12 @@
 /** Tells each part of a ProductionVault where its user has given that part's arguments. */
 import { describeArgs } from "../../shared/arguments/validate-args";
 import { locate, type Folder } from "./folder";
-import { withNaming, type Naming, type ProductionPart } from "../../../provider/shared/text/naming";
+import {
+    spellArgument,
+    withNaming,
+    type Naming,
+    type ProductionPart,
+} from "../../../provider/shared/text/naming";
 
 /** Runs work for one part, such as its constructor, whose messages then name what the user has written. */
 export type AsPart = <T>(part: ProductionPart, work: () => T) => T;
@@ -24,7 +29,7 @@ function listSources(folder: Folder): NonNullable<Naming["sources"]> {
         ...[...administrators, ...successors].flatMap((file, index) =>
             file === undefined ? [] : [[`administrators[${index}].certificatePem`, file.path] as const],
         ),
-        ["pgpKeys", "shareHolders"],
+        ["pgpKeys", spellArgument("shareHolders")],
         ...shareHolders.map((file, index) => [`pgpKeys[${index}]`, file.path] as const),
     ];
 }

@@ -2,8 +2,9 @@
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { locatePage } from "../../../provider/shared/manual";
 import { listAwaitedFiles, type Folder } from "./folder";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
-export const REBUILD_STEP = `The nodes are not initialised. Restore a snapshot with \`portcullis snapshot rebuild\`, then set \`rebuild\` to "adopt": see "Vault's region" in ${locatePage("docs/emergency/lost.md")}.`;
+export const REBUILD_STEP = `The nodes are not initialised. Restore a snapshot with \`portcullis snapshot rebuild\`, then set ${quoteArgument("rebuild")} to "adopt": see "Vault's region" in ${locatePage("docs/emergency/lost.md")}.`;
 
 export function formatAuthorityHandIn(folder: Folder): string {
     return [

@@ -24,7 +24,7 @@ import {
     reduceDomains,
 } from "./parts";
 import type { ProductionSettings } from "./args";
-import { nameProperty, type ProductionPart } from "../../../provider/shared/text/naming";
+import { nameProperty, spellArgument, type ProductionPart } from "../../../provider/shared/text/naming";
 
 /** Names each failure after the argument or the file that it comes from. The plain values must have valid types. */
 export function createPartsRule(name: string, folder: Folder): z.core.$ZodCheck<object> {
@@ -51,7 +51,7 @@ function explainOtherConstraints(args: ProductionSettings, folder: Folder): stri
     const problem = `The default is ${wanted.join(", ")}, but ${folder.signed.intermediate.path} permits ${actual.join(", ") || "every name"}.`;
     return actual.length === 0 || both.join() === actual.join()
         ? `${problem} To accept that certificate, set it to ${JSON.stringify(actual)}.`
-        : `${problem} Set it to ${JSON.stringify(both)}, deploy with your former names, and have the root sign requests.intermediate again. Then add the new names.`;
+        : `${problem} Set it to ${JSON.stringify(both)}, deploy with your former names, and have the root sign ${spellArgument("requests.intermediate")} again. Then add the new names.`;
 }
 
 function checkParts(name: string, args: ProductionSettings, folder: Folder): readonly CheckFailure[] {

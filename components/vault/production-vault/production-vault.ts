@@ -24,6 +24,7 @@ import { findMisplaced } from "./misplaced";
 import { createPartsRule } from "./part-checks";
 import { buildInitializationArgs } from "./parts";
 import { productionSchema } from "./schema";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /**
  * A Vault cluster whose root CA's key stays offline. It composes OfflineAuthority, VaultCluster,
@@ -178,7 +179,7 @@ export class ProductionVault extends Component {
             "This ProductionVault does not have that role.",
             this.__parts === undefined
                 ? "Roles exist from the second run on: use them within `whenRunning`."
-                : 'Declare the cluster in `access.workloads`. The roles "snapshot" and "drill" also need `issuer.workloads.backup`.',
+                : `Declare the cluster in ${quoteArgument("access.workloads")}. The roles "snapshot" and "drill" also need ${quoteArgument("issuer.workloads.backup")}.`,
         );
     }
 }

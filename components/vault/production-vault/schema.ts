@@ -17,10 +17,11 @@ import type {
     ProductionVaultArgs,
 } from "./args";
 import { listIssuerRoles, listServerNames } from "./parts";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 const fileField = textField(
     /^(?!.*-----BEGIN)[^\p{Cc}]{1,200}$/u,
-    "Give the name of a file in `folder`, not its content.",
+    `Give the name of a file in ${quoteArgument("folder")}, not its content.`,
 );
 
 const administratorSchema = schemaFor<ProductionAdministratorArgs>()
@@ -32,7 +33,7 @@ const administratorSchema = schemaFor<ProductionAdministratorArgs>()
                     isGiven(administrator, key),
                 ).length !== 1,
             "",
-            "Give exactly one of `certificateFile`, `certificatePem` and `authorityPem`.",
+            `Give exactly one of ${quoteArgument("certificateFile")}, ${quoteArgument("certificatePem")} and ${quoteArgument("authorityPem")}.`,
         ),
     );
 
@@ -70,7 +71,7 @@ export const productionSchema: z.ZodType<Pick<ProductionSettings, "product">> = 
     refuseIf(
         (args) => !listServerNames(args).includes(args.serverName),
         "authority.server.dnsNames",
-        "The list lacks `serverName`, which nodes and clients verify. Add that name.",
+        `The list lacks ${quoteArgument("serverName")}, which nodes and clients verify. Add that name.`,
     ),
     rule((args) => {
         const limits = {
@@ -91,7 +92,7 @@ export const productionSchema: z.ZodType<Pick<ProductionSettings, "product">> = 
         if (permitted.length > 0 && outside.length > 0)
             refuse(
                 "authority.intermediate.permittedDnsDomains",
-                `The list does not cover ${outside.join(", ")}. It must cover \`domains\` and the server's names: add them.`,
+                `The list does not cover ${outside.join(", ")}. It must cover ${quoteArgument("domains")} and the server's names: add them.`,
             );
     }),
     rule((args, refuse) => {
@@ -102,12 +103,12 @@ export const productionSchema: z.ZodType<Pick<ProductionSettings, "product">> = 
                 if (!available.includes(role))
                     refuse(
                         `${path}.issuerRoles`,
-                        `The issuer has no role "${role}". Set \`issuer.workloads.backup\`, or leave the role out.`,
+                        `The issuer has no role "${role}". Set ${quoteArgument("issuer.workloads.backup")}, or leave the role out.`,
                     );
                 else if (isGiven(roles, role))
                     refuse(
                         `${path}.roles["${role}"]`,
-                        "One of the issuer's roles has this name. Use another name, or set `issuerRoles` without it.",
+                        `One of the issuer's roles has this name. Use another name, or set ${quoteArgument("issuerRoles")} without it.`,
                     );
             }
     }),

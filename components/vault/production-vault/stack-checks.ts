@@ -11,6 +11,7 @@ import type { DeployedContext } from "../../shared/labels";
 import type { ProductionSettings } from "./args";
 import { findUnusableKeys } from "./file-checks";
 import { INTERMEDIATE_KEY_FILE, locate, type Folder } from "./folder";
+import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const getFolderOwners = oncePerRun(() => new Map<string, string>());
 
@@ -32,8 +33,7 @@ export async function checkDeployed(
     const children = await readChildren();
     const suffixes = children.map(({ suffix }) => suffix);
     if (args.rebuild === "nodes" && suffixes.includes("initialization")) {
-        const reason =
-            '"nodes" is for a new stack. This stack has initialised its Vault, and would lose the issuer, the auth methods and the recovery shares. Leave `rebuild` out, or select the new stack.';
+        const reason = `"nodes" is for a new stack. This stack has initialised its Vault, and would lose the issuer, the auth methods and the recovery shares. Leave ${quoteArgument("rebuild")} out, or select the new stack.`;
         throw invalidArgsError(kind, name, [{ property: "rebuild", reason }]);
     }
     const predecessor = suffixes.includes("authority")
@@ -43,7 +43,7 @@ export async function checkDeployed(
         throw new PortcullisError({
             code: "InvalidInput",
             problem: `${kind} "${name}" is new, but the stack already has this Vault: ${predecessor}. It would be replaced, and its keys lost.`,
-            remedy: `If your program declared the child components itself, restore that program: it keeps working. If you renamed a ${kind}, give it \`aliases: [{ name: "<its former name>" }]\`. For a second Vault, use another name and \`folder\`.`,
+            remedy: `If your program declared the child components itself, restore that program: it keeps working. If you renamed a ${kind}, give it ${quoteArgument("aliases", `[{ ${spellArgument("name")}: "<its former name>" }]`)}. For a second Vault, use another name and ${quoteArgument("folder")}.`,
         });
     const { issuer } = folder.signed;
     const adopts =
@@ -52,7 +52,7 @@ export async function checkDeployed(
     const keyFile = locate(folder.path, INTERMEDIATE_KEY_FILE);
     const isNew = !suffixes.includes("authority") && !adopts && knowsStackKeys();
     if (isNew && folder.isDefault && existsSync(keyFile)) {
-        const reason = `This stack is new, but ${keyFile} exists, so it would share the CA of the stack that made that key. Give each stack its own \`folder\`. If the key is for this stack, set \`folder: "."\`. ${LOST_STATE_HINT}`;
+        const reason = `This stack is new, but ${keyFile} exists, so it would share the CA of the stack that made that key. Give each stack its own ${quoteArgument("folder")}. If the key is for this stack, set ${quoteArgument("folder", '"."')}. ${LOST_STATE_HINT}`;
         throw invalidArgsError(kind, name, [{ property: "folder", reason }]);
     }
     const startsEmpty =
@@ -61,7 +61,7 @@ export async function checkDeployed(
         !suffixes.includes("initialization") &&
         !adopts;
     if (startsEmpty && issuer.content !== undefined && knowsStackKeys()) {
-        const reason = `The certificate is for a key that this new Vault does not have. Move it away, run \`pulumi up\`, and sign the CSR in the output \`issuerRequest\`. ${LOST_STATE_HINT}`;
+        const reason = `The certificate is for a key that this new Vault does not have. Move it away, run \`pulumi up\`, and sign the CSR in the output ${quoteArgument("issuerRequest")}. ${LOST_STATE_HINT}`;
         throw invalidArgsError(kind, name, [{ property: issuer.path, reason }]);
     }
     // A cluster that has its shares must not wait for a holder whose key has expired since.

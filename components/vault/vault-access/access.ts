@@ -10,7 +10,7 @@ import {
 } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
-import { nameArgument, nameProperty } from "../../../provider/shared/text/naming";
+import { nameArgument, nameProperty, quoteArgument } from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
 import {
@@ -110,7 +110,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
         unchecked: [
             "who is in the groups, which claims the identity provider sends, or whether the client's secret is right",
         ],
-        fix: "add the new group, policy or value of `mfa`, deploy, sign in with it, and then remove the old one. Try another issuer or client, fewer scopes, or a first `mfa`, in a second VaultAccess with its own `oidc.mount`",
+        fix: `add the new group, policy or value of ${quoteArgument("mfa")}, deploy, sign in with it, and then remove the old one. Try another issuer or client, fewer scopes, or a first ${quoteArgument("mfa")}, in a second VaultAccess with its own ${quoteArgument("oidc.mount")}`,
         ...RECOVERY,
     };
 }

@@ -4,7 +4,7 @@ import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { parseAttempt } from "../../../provider/shared/access/attempt";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 import { RECORD_SUFFIX, type DeployedChild } from "../../shared/state/find-deployment";
 import type { Claim } from "../ownership/claims";
 import { formatContents } from "../ownership/decision";
@@ -239,7 +239,7 @@ export function listGroupClaims(
         return groupSchema.parse(await reader.readExisting(`identity/group/name/${name}`).catch(hideName));
     };
     const groupClaim: AccessClaim = {
-        what: `The Vault group ${isSecret ? "" : `"${name}" `}for groups["${label}"]`,
+        what: `The Vault group ${isSecret ? "" : `"${name}" `}for ${spellArgument(`groups["${label}"]`)}`,
         property: "oidc.mount",
         alternative: `rename that group, or set another ${nameArgument("oidc.mount")}, which is the prefix of its name`,
         async find() {
@@ -256,7 +256,7 @@ export function listGroupClaims(
         },
     };
     const aliasClaim: AccessClaim = {
-        what: `The group alias for groups["${label}"] in "${mount}"`,
+        what: `The group alias for ${spellArgument(`groups["${label}"]`)} in "${mount}"`,
         property: "oidc.mount",
         alternative: "leave the group out, or delete that alias: Vault allows only one",
         async find() {

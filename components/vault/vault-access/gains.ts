@@ -8,6 +8,7 @@ import { PEOPLE_GATE } from "./access";
 import { listDeployedMounts } from "./deployed";
 import { parseSigningKeys } from "./public-keys";
 import { PEOPLE_ROLE, type AccessSettings } from "./settings";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 const readKeys: ReadValue = (texts = []) => ({
     value: [texts]
@@ -26,7 +27,7 @@ const ISSUER = {
 };
 const KEYS = {
     read: readKeys,
-    fix: "keep today's key in `publicKeys`, add the new one, and deploy. Remove the old one once the cluster signs with the new one",
+    fix: `keep today's key in ${quoteArgument("publicKeys")}, add the new one, and deploy. Remove the old one once the cluster signs with the new one`,
     hasKeys: true,
 };
 const SECRET = {

@@ -13,14 +13,12 @@ import { readDeployedTrust } from "./deployed";
 import type { PlannedCluster, PlannedSettings } from "./planned";
 import type { AccessSettings } from "./settings";
 import { listAdministratorGrants } from "./stack-policies";
-import { nameProperty } from "../../../provider/shared/text/naming";
+import { nameProperty, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** The hosts at which EKS, GKE and AKS publish their clusters' keys. */
 const PUBLIC_ISSUER = /^oidc[.-]eks\.|^container\.googleapis\.com$|\.oic\.prod-aks\.azure\.com$/;
 
-const DISCOVERY_ADVICE = `Vault fetches the cluster's keys from this URL without credentials, which a Kubernetes API server refuses by default. If the update fails with "error checking oidc discovery URL", do one of these, and run it again:
-- Set \`publicKeys\` to a list with the output of \`kubectl get --raw /openid/v1/jwks\`, and leave out \`caBundle\`.
-- Run \`kubectl create clusterrolebinding issuer-discovery --clusterrole=system:service-account-issuer-discovery --group=system:unauthenticated\`, and give the API server's CA as \`caBundle\`. Vault must reach the server, and the server must allow anonymous requests.`;
+const DISCOVERY_ADVICE = `Vault fetches the cluster's keys from this URL without credentials, which a Kubernetes API server refuses by default. If the update fails with "error checking oidc discovery URL", do one of these, and run it again:\n- Set ${quoteArgument("publicKeys")} to a list with the output of \`kubectl get --raw /openid/v1/jwks\`, and leave out ${quoteArgument("caBundle")}.\n- Run \`kubectl create clusterrolebinding issuer-discovery --clusterrole=system:service-account-issuer-discovery --group=system:unauthenticated\`, and give the API server's CA as ${quoteArgument("caBundle")}. Vault must reach the server, and the server must allow anonymous requests.`;
 
 export async function explainPrerequisites(
     context: Omit<Context, "tags">,
@@ -75,7 +73,7 @@ async function warnOfMissingAdministrators(
     const policies = await reader.list("sys/policies/acl").catch((): readonly string[] => []);
     if (policies.length === 0 || policies.includes(ADMINISTRATOR_POLICY)) return;
     warn(
-        `${properties.join(", ")}: This grants nothing, because Vault has no policy "${ADMINISTRATOR_POLICY}", which VaultInitialization writes. Name your own administrators' policy in \`policies\` instead.`,
+        `${properties.map(spellArgument).join(", ")}: This grants nothing, because Vault has no policy "${ADMINISTRATOR_POLICY}", which VaultInitialization writes. Name your own administrators' policy in ${quoteArgument("policies")} instead.`,
         parent,
     );
 }

@@ -31,12 +31,12 @@ import { isMistakenEksIssuer } from "./eks";
 import { parseSigningKeys } from "./public-keys";
 import { withoutTrustedBlocks } from "../../../provider/pki/x509/file-formats";
 import { checkTrustedRoots } from "../../../provider/pki/chains/trusted-roots";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const RESERVED_MOUNTS = new Map([
     ["cert", "Administrators and nodes sign in there with their certificates."],
     ["token", "Vault reserves it."],
-    ["approle", "It is the default of VaultPki's `authMount`."],
+    ["approle", `It is the default of VaultPki's ${quoteArgument("authMount")}.`],
 ]);
 /** Values that identity providers send after a password alone. Keycloak's `acr` is "0" or "1" then. */
 const SINGLE_FACTOR_VALUES = new Map([
@@ -45,8 +45,7 @@ const SINGLE_FACTOR_VALUES = new Map([
 ]);
 const LABEL = /^[A-Za-z0-9][\w-]{0,62}$/;
 const INVALID_LABEL = 'Invalid label. Use 1 to 63 letters, digits, "_" and "-".';
-const INVALID_ISSUER =
-    'Invalid issuer. Give the `issuer` of its discovery document: an https URL without "/.well-known/…", a query or credentials.';
+const INVALID_ISSUER = `Invalid issuer. Give the ${quoteArgument("issuer")} of its discovery document: an https URL without "/.well-known/…", a query or credentials.`;
 
 const pathField = textField(
     /^[a-z0-9][a-z0-9_-]{0,69}$/,
@@ -64,7 +63,7 @@ const mountField = pathField.superRefine((mount, context) => {
 });
 const policyField = checkedText((name) => {
     if (name.toLowerCase() === "root")
-        return 'Vault never grants the "root" policy at sign-in. Name a policy for administrators instead or, with VaultInitialization, give a group `administrators: true`.';
+        return `Vault never grants the "root" policy at sign-in. Name a policy for administrators instead or, with VaultInitialization, give a group ${quoteArgument("administrators", "true")}.`;
     if (name.toLowerCase() === NODE_POLICY)
         return `"${NODE_POLICY}" is for the cluster's nodes. Leave it out.`;
     return /^[^\s,\p{C}]+$/u.test(name) ? undefined : "Give the name of one policy, not its text.";
@@ -110,7 +109,7 @@ const oidcSchema = schemaFor<VaultOidcArgs>()
         refuseIf(
             ({ mfa, groupsClaim }) => mfa?.claim === groupsClaim,
             "mfa.claim",
-            'This claim is also `groupsClaim`. Give another, such as "amr".',
+            `This claim is also ${quoteArgument("groupsClaim")}. Give another, such as "amr".`,
         ),
     );
 
@@ -124,7 +123,7 @@ const groupSchema = schemaFor<VaultGroupArgs>()
         refuseIf(
             ({ administrators, policies }) => !administrators && policies.length === 0,
             "",
-            "The group grants nothing. Give `policies`, or `administrators: true`.",
+            `The group grants nothing. Give ${quoteArgument("policies")}, or ${quoteArgument("administrators", "true")}.`,
         ),
     );
 
@@ -159,7 +158,7 @@ const clusterSchema = schemaFor<VaultWorkloadsArgs>()
         refuseIf(
             (cluster) => isGiven(cluster, "publicKeys") && cluster.caBundle !== undefined,
             "caBundle",
-            "With `publicKeys`, Vault does not connect to the issuer. Leave one of them out.",
+            `With ${quoteArgument("publicKeys")}, Vault does not connect to the issuer. Leave one of them out.`,
         ),
     );
 
@@ -168,7 +167,7 @@ export const accessSchema = schemaFor<VaultAccessArgs>()
         address: originField,
         oidc: oidcSchema,
         groups: mapOf(
-            textField(LABEL, `${INVALID_LABEL} Give the group's own name as \`name\`.`),
+            textField(LABEL, `${INVALID_LABEL} Give the group's own name as ${quoteArgument("name")}.`),
             groupSchema,
         ).default({}),
         workloads: mapOf(textField(LABEL, INVALID_LABEL), clusterSchema).default({}),
@@ -185,7 +184,7 @@ export const accessSchema = schemaFor<VaultAccessArgs>()
             if (oidc && !hasGroups)
                 refuse(
                     "groups",
-                    "Nobody could sign in. Give at least one group, for example { platform: { administrators: true } }.",
+                    `Nobody could sign in. Give at least one group, for example { platform: { ${spellArgument("administrators")}: true } }.`,
                 );
         }),
         rule(({ groups }, refuse) => {

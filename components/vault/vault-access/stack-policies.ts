@@ -13,6 +13,7 @@ import { normalizePolicies, type AccessSettings } from "./settings";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { hideDeferred } from "../../shared/arguments/planned-values";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 type PolicyContext = Pick<Context, "parent" | "readResources">;
 
@@ -53,7 +54,7 @@ export async function warnOfMissingPolicies(context: PolicyContext, settings: Ac
         const change =
             newName === undefined ? "seems to be removed from the program, or moved" : "gets another name";
         warn(
-            `The stack's policy "${name}" ${change}, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output \`name\`, which follows a rename.`,
+            `The stack's policy "${name}" ${change}, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
             context.parent,
         );
     }

@@ -10,6 +10,7 @@ import { readJobSetting } from "../../../workloads/vault/snapshot-jobs/job-setti
 import type { DeployedContext } from "../../shared/labels";
 import { readLastOutputs } from "../../shared/state/read-state";
 import type { ParsedBackupArgs } from "./schema";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 export interface BackupFolder {
     readonly clusterName: string;
@@ -37,7 +38,7 @@ export async function chooseFolder(
     const chosen = clusterName ?? readDeployed("CLUSTER") ?? (stored && (stored.clusterName ?? name));
     const isStateIgnored = children.length === 0 && mayGoWithoutState();
     if (chosen === undefined && (isStateIgnored || adopt === true)) {
-        const reason = `With ${isStateIgnored ? WITHOUT_STATE : "adopt"}, the folder of the existing snapshots is not known, and the jobs could not read them from another. Set \`clusterName\` to the folder that they are in, as \`aws s3 ls\` shows it for their bucket, without prefix and slash.`;
+        const reason = `With ${isStateIgnored ? WITHOUT_STATE : "adopt"}, the folder of the existing snapshots is not known, and the jobs could not read them from another. Set ${nameArgument("clusterName")} to the folder that they are in, as \`aws s3 ls\` shows it for their bucket, without prefix and slash.`;
         await guard(() =>
             Promise.reject(invalidArgsError(kind, name, [{ property: "clusterName", reason }])),
         );

@@ -40,6 +40,7 @@ import { podIdentityRule, podSchema } from "./jobs/pod-schema";
 import { checkAlertAge, PRUNE_TIMEOUT_MS, scheduleField, timeoutField } from "./schedules";
 import { bucketNameField, daysField, keepLastField, objectLockSchema } from "./storage/bucket-fields";
 import { MAX_BUCKET_NAME_WITH_DRILL } from "./storage/identity";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export type ParsedBackupArgs = Settings<VaultBackupArgs, typeof createBackupSchema>;
 
@@ -114,12 +115,12 @@ const awsRules = [
     refuseIf<Values>(
         (args) => !isGiven(args, "oidcProviderArn") && !isGiven(args, "podIdentity"),
         "oidcProviderArn",
-        "The jobs have no credentials for the bucket. Give the ARN of the cluster's OpenID Connect provider, or podIdentity: { clusterName } for EKS Pod Identity. For a bucket of yours, on AWS or elsewhere, give existingBucket: { endpoint, secretName }.",
+        `The jobs have no credentials for the bucket. Give the ARN of the cluster's OpenID Connect provider, or ${spellArgument("podIdentity")}: { ${spellArgument("clusterName")} } for EKS Pod Identity. For a bucket of yours, on AWS or elsewhere, give ${spellArgument("existingBucket")}: { ${spellArgument("endpoint")}, ${spellArgument("secretName")} }.`,
     ),
     refuseIf<Values>(
         (args) => isGiven(args, "oidcProviderArn") && isGiven(args, "podIdentity"),
         "podIdentity",
-        "podIdentity and oidcProviderArn are alternative ways to give the jobs their AWS roles. Set only one.",
+        `${spellArgument("podIdentity")} and ${spellArgument("oidcProviderArn")} are alternative ways to give the jobs their AWS roles. Set only one.`,
     ),
     refuseIf<Values>(
         (args) => isGiven(args, "drill") && args.bucketName.length > MAX_BUCKET_NAME_WITH_DRILL,

@@ -8,6 +8,7 @@ import { locatePage } from "../../../provider/shared/manual";
 import type { ParsedBackupArgs } from "./schema";
 import type { CopySettings } from "./settings";
 import { findSecretName } from "./jobs/auth";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export async function checkAgainstDeployed(
     deployed: DeployedContext,
@@ -38,7 +39,7 @@ async function refuseDroppedBucket(deployed: DeployedContext, args: ParsedBackup
     const children = await deployed.readChildren();
     const bucket = children.find(({ suffix }) => suffix === "bucket" || suffix === "copy-bucket");
     if (bucket === undefined) return;
-    const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for existingBucket. See "Move from AWS" in ${locatePage("docs/operate/snapshots.md")}.`;
+    const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for ${spellArgument("existingBucket")}. See "Move from AWS" in ${locatePage("docs/operate/snapshots.md")}.`;
     await deployed.guard(() => {
         throw invalidArgsError(deployed.kind, deployed.name, [{ property: "existingBucket", reason }]);
     });
@@ -52,7 +53,7 @@ async function refuseMovedCopy(deployed: DeployedContext, copy: CopySettings | u
     const planned = await valueIfKnown(pulumi.output(copy.bucketName));
     if (planned === undefined || bucket !== planned || typeof region !== "string" || region === copy.region)
         return;
-    const reason = `The bucket ${planned} is in ${region}, and S3 cannot move it. Remove copyTo as "Copy the snapshots" in ${locatePage("docs/operate/snapshots.md")} describes, and then add it again with the new region and another bucketName.`;
+    const reason = `The bucket ${planned} is in ${region}, and S3 cannot move it. Remove ${spellArgument("copyTo")} as "Copy the snapshots" in ${locatePage("docs/operate/snapshots.md")} describes, and then add it again with the new region and another ${spellArgument("bucketName")}.`;
     await deployed.guard(() => {
         throw invalidArgsError(deployed.kind, deployed.name, [{ property: "copyTo.region", reason }]);
     });

@@ -8,6 +8,7 @@ import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
 import { findAlertAgeWarning, findScheduleWarning, PRUNE_TIMEOUT_MS } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
+import { spellArgument } from "../../../provider/shared/text/naming";
 
 export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupArgs): void {
     const { alerts, copyTo, drill, region, retention, schedule } = args;
@@ -18,7 +19,7 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     ): void => {
         pulumi.output(input).apply((value) => {
             const warning = value === undefined ? undefined : findWarning(value);
-            if (warning !== undefined) warn(`${property}: ${warning}`, component);
+            if (warning !== undefined) warn(`${spellArgument(property)}: ${warning}`, component);
         });
     };
     warnAboutBundle(component, "vault.caBundle", args.vault.caBundle);
@@ -35,7 +36,7 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     check("copyTo.schedule", copyTo?.schedule, findScheduleWarning);
     check("copyTo.region", copyTo?.region, (copyRegion) =>
         copyRegion === region && copyTo?.kmsKeyArn === undefined
-            ? "A copy in the same region and account would be lost with the snapshots. Give another region, or the bucketName and kmsKeyArn of a bucket in another account."
+            ? `A copy in the same region and account would be lost with the snapshots. Give another region, or the ${spellArgument("bucketName")} and ${spellArgument("kmsKeyArn")} of a bucket in another account.`
             : undefined,
     );
     if (drill === undefined) return;
@@ -47,7 +48,7 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     if (drill.source !== "copy" || copyTo === undefined || copyTo.region === region) return;
     check("drill.seal.kmsKeyArn", drill.seal.kmsKeyArn, (arn) =>
         parseKmsKeyRegion(arn) === region
-            ? `With a key in ${region}, the drill does not prove that the copy can be restored while that region is down. Give a replica, such as cluster.kmsReplicaArns["${copyTo.region}"], or remove drill.source.`
+            ? `With a key in ${region}, the drill does not prove that the copy can be restored while that region is down. Give a replica, such as ${spellArgument(`cluster.kmsReplicaArns["${copyTo.region}"]`)}, or remove ${spellArgument("drill.source")}.`
             : undefined,
     );
 }

@@ -4,7 +4,7 @@ import { UNKNOWN, type PlannedInputs } from "../../../provider/engine/resource";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import type { Access, Entry, Expiry, Gate } from "../../../provider/shared/access/gate";
 import { isLoopback } from "../../../provider/shared/https/no-proxy";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 import { listChainToRoot } from "../../../provider/vault/nodes/tls-files";
 import type { DeployerLookup } from "../../shared/access/deployer";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
@@ -83,17 +83,18 @@ function describeNetwork(
         ],
         protectBy: ["address", "securityGroup"],
         unknown: [
-            ...(cidrs.length < ranges.length ? ["`clients.cidrs`"] : []),
-            ...groups.flatMap(([label, id]) => (id === UNKNOWN ? `\`clients.securityGroups.${label}\`` : [])),
+            ...(cidrs.length < ranges.length ? [quoteArgument("clients.cidrs")] : []),
+            ...groups.flatMap(([label, id]) =>
+                id === UNKNOWN ? quoteArgument(`clients.securityGroups.${label}`) : [],
+            ),
         ],
         unchecked: [
             ...(groups.length === 0 ? [] : ["which addresses the security groups' members have"]),
             "whether the clients' own routes and rules let them reach the load balancer",
         ],
-        fix: "keep today's range or security group in `clients`, add the new one, and deploy. Remove the old one in a later deployment, once clients connect from the new one",
-        briefRecovery: "Fix `clients`; run `pulumi up --target '**-balancer-from-**'`.",
-        recovery:
-            "Add the former range or group to `clients`, and run `pulumi up --target '**-balancer-from-**'`, which changes only the rules on AWS.",
+        fix: `keep today's range or security group in ${quoteArgument("clients")}, add the new one, and deploy. Remove the old one in a later deployment, once clients connect from the new one`,
+        briefRecovery: `Fix ${quoteArgument("clients")}; run \`pulumi up --target '**-balancer-from-**'\`.`,
+        recovery: `Add the former range or group to ${quoteArgument("clients")}, and run \`pulumi up --target '**-balancer-from-**'\`, which changes only the rules on AWS.`,
     };
 }
 
@@ -118,8 +119,8 @@ const TUNNELS: Entry = {
 export function createTunnelLookup(address: unknown): DeployerLookup {
     return {
         identify: ({ who, isAuxiliary }) => (isAuxiliary === true ? who : undefined),
-        source: "`address`",
-        fix: `keep ${nameArgument("enableSsm")} until \`pulumi up\` has worked without the tunnel: add your network to \`clients\`, and remove \`address\``,
+        source: quoteArgument("address"),
+        fix: `keep ${nameArgument("enableSsm")} until \`pulumi up\` has worked without the tunnel: add your network to ${quoteArgument("clients")}, and remove ${quoteArgument("address")}`,
         async findCurrent() {
             const { all: url } = await resolvePlanned(address);
             const isTunnel = typeof url === "string" && URL.canParse(url) && isLoopback(new URL(url));
@@ -141,10 +142,10 @@ function listExpiries(name: string, chain: readonly string[]): Expiry[] {
         const subject = commonNames[0] === undefined ? "" : ` "${commonNames[0]}"`;
         const suffix = `${subject} above the server certificate of Vault "${name}"`;
         if (index < chain.length - 1) {
-            const renewal = `Have its issuer renew it, replace its certificate in \`tls\`, ${deploy}`;
+            const renewal = `Have its issuer renew it, replace its certificate in ${quoteArgument("tls")}, ${deploy}`;
             return { what: `the intermediate${suffix}`, renewal, ...certificate };
         }
-        const renewal = `Create a new root, and give it to every client. Then put it and a chain below it in \`tls\`, ${deploy}`;
+        const renewal = `Create a new root, and give it to every client. Then put it and a chain below it in ${quoteArgument("tls")}, ${deploy}`;
         return { what: `the root${suffix}`, renewal, ...certificate };
     });
 }

@@ -11,7 +11,7 @@ import {
     parseRange,
     type AddressRange,
 } from "../../../provider/shared/ranges";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { findDependencies } from "../../shared/output-dependencies";
@@ -61,7 +61,7 @@ const METRICS_SERVICE = toService("monitoring", "alarms");
 function describeLostLog(): CheckFailure {
     return {
         property: "audit",
-        reason: `Nodes could not reach CloudWatch Logs, so their audit log would be lost. The VPC has no interface endpoint with private DNS for "logs", and ${nameArgument("egressCidrs")} or the subnets' routes allow no way to the internet. Deploy that endpoint, or set ${nameArgument("audit", "{ enabled: false }")} to keep no log. If this update creates the endpoint, or nodes have another path, ${formatAcceptance([LOG_SERVICE])}`,
+        reason: `Nodes could not reach CloudWatch Logs, so their audit log would be lost. The VPC has no interface endpoint with private DNS for "logs", and ${nameArgument("egressCidrs")} or the subnets' routes allow no way to the internet. Deploy that endpoint, or set ${nameArgument("audit", `{ ${spellArgument("enabled")}: false }`)} to keep no log. If this update creates the endpoint, or nodes have another path, ${formatAcceptance([LOG_SERVICE])}`,
     };
 }
 

@@ -7,6 +7,7 @@ import type { ExistingCluster } from "./existing-cluster";
 import type { ClusterContext } from "./context";
 import type { SubnetProperty } from "./placement";
 import type { Subnet } from "./subnets";
+import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /**
  * Returns the subnet ids after checking that the deployed load balancer can be changed to use them. If the check
@@ -103,7 +104,7 @@ function describeRemedies(
               ]),
         ...(wouldReplace
             ? [
-                  "    To replace the balancer, set `deletionProtection: false` for one deployment. Clients are then cut off until `serverName` points to the new `loadBalancerDnsName`.",
+                  `    To replace the balancer, set ${quoteArgument("deletionProtection", "false")} for one deployment. Clients are then cut off until ${quoteArgument("serverName")} points to the new ${quoteArgument("loadBalancerDnsName")}.`,
               ]
             : []),
     ].join("\n");

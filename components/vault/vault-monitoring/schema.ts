@@ -8,6 +8,7 @@ import { refuseIf } from "../../shared/arguments/rules";
 import { allowNoValue, mapOf, schemaFor } from "../../shared/arguments/schema";
 import type { VaultMonitoringArgs } from "./args";
 import { parseTime, readNextUpdate, readNotAfter } from "./expiries";
+import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** An entry that is null counts as omitted. */
 function expiriesField(readExpiry: (text: string) => Date | undefined, reason: string) {
@@ -52,7 +53,7 @@ export function createMonitoringSchema(name: string) {
             secretIds: allowNoValue(
                 expiriesField(
                     parseTime,
-                    'Invalid time. Give `secretIdEnd` of the AppRole, for example "2027-03-01T12:00:00Z".',
+                    `Invalid time. Give ${nameArgument("secretIdEnd")} of the AppRole, for example "2027-03-01T12:00:00Z".`,
                 ),
             ).default({}),
         })

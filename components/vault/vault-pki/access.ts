@@ -19,7 +19,7 @@ import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
 import type { ReadChild, Setting } from "../../shared/access/gains";
 import { readFlag, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
 /** Where a client signs in. Changing any part breaks the clients that are set up today. */
@@ -108,7 +108,7 @@ export function releaseMovedAppRoles(
     // A refusal quotes the deployed gate's `fix` only if no AppRole is left.
     return gates.map((gate) => ({
         ...gate,
-        fix: `keep the AppRoles, and deploy ${nameArgument("workloads")} first, with \`backup\` if snapshots are taken. Remove the AppRoles in a later deployment, once their clients sign in by JWT`,
+        fix: `keep the AppRoles, and deploy ${nameArgument("workloads")} first, with ${quoteArgument("backup")} if snapshots are taken. Remove the AppRoles in a later deployment, once their clients sign in by JWT`,
         entries: gate.entries.map((entry) =>
             movedNames.includes(entry.who) ? { ...entry, isAuxiliary: true } : entry,
         ),
@@ -122,7 +122,7 @@ function buildGate(name: string, entries: Entry[]): Gate {
         entries,
         protectBy: ["address"],
         unchecked: ["who has a secret id, or which address Vault sees behind a proxy"],
-        fix: `add the new range to \`boundCidrs\`, deploy, and remove the old one once the clients have moved. Keep each AppRole's \`name\`, the ${nameArgument("authMount")} and the provider's namespace: clients must be set up again if one changes`,
+        fix: `add the new range to ${quoteArgument("boundCidrs")}, deploy, and remove the old one once the clients have moved. Keep each AppRole's ${quoteArgument("name")}, the ${nameArgument("authMount")} and the provider's namespace: clients must be set up again if one changes`,
         briefRecovery: "An administrator restores the arguments, and runs `pulumi up`.",
         recovery:
             "An administrator of Vault needs no AppRole: restore the arguments, and run `pulumi up`. If an AppRole was deleted, deliver its new role id and secret id.",
@@ -205,7 +205,7 @@ const ROLE_FIELDS: Readonly<Record<string, readonly [field: string, effect: Sett
         "name",
         {
             read: readText(),
-            fix: "keep today's name. Clients in other stacks cannot renew until they have the new `signPath`, so confirm another name only if you then deploy those",
+            fix: `keep today's name. Clients in other stacks cannot renew until they have the new ${quoteArgument("signPath")}, so confirm another name only if you then deploy those`,
         },
     ],
     domains: [
@@ -213,14 +213,14 @@ const ROLE_FIELDS: Readonly<Record<string, readonly [field: string, effect: Sett
         {
             read: readDomains,
             so: "clients get certificates for more names",
-            fix: "keep today's name in `domains`, add the new one, and deploy. Remove the old one once no client requests it",
+            fix: `keep today's name in ${quoteArgument("domains")}, add the new one, and deploy. Remove the old one once no client requests it`,
         },
     ],
     leafKeyType: [
         "keyType",
         {
             read: readKeyTypes,
-            fix: 'deploy with `leafKeyType: "any"` until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default',
+            fix: `deploy with ${quoteArgument("leafKeyType", '"any"')} until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default`,
         },
     ],
     leafLifetime: ["maxTtl", { read: readLifetime, so: "certificates last longer" }],

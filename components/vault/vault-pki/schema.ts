@@ -28,7 +28,7 @@ import {
 } from "../../shared/arguments/rules";
 import { limitList, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { collectFailures } from "../../../provider/shared/invalid-args";
-import { nameArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 import { boundCidrsField, originField } from "../fields";
 import { DEFAULT_ISSUER_ACCOUNT } from "../jwt-auth";
 import type { AppRoleArgs, DrillRoleArgs, SnapshotRoleArgs, VaultPkiArgs } from "./args";
@@ -53,7 +53,7 @@ const nameField = textField(
 /** An AppRole's policy is `<mount>-<name>`, and the administrators' is `<mount>-admin`. */
 const appRoleNameField = nameField.refine(
     (name) => name.toLowerCase() !== "admin",
-    "This AppRole's policy would have the same name as `adminPolicy`. Use another name.",
+    `This AppRole's policy would have the same name as ${quoteArgument("adminPolicy")}. Use another name.`,
 );
 export const subjectField = textField(
     (text) => text.trim() === text && /^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]{1,64}$/u.test(text),
@@ -146,7 +146,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
             if (!isGiven(args, "workloads") && !isGiven(args, "certManager"))
                 refuse(
                     "certManager",
-                    `cert-manager cannot sign in. Give ${nameArgument("workloads", "{}")} for a cert-manager that signs in with its service account. For an AppRole, give the networks that it connects from: { boundCidrs: ["10.0.0.0/16"] }.`,
+                    `cert-manager cannot sign in. Give ${nameArgument("workloads", "{}")} for a cert-manager that signs in with its service account. For an AppRole, give the networks that it connects from: { ${spellArgument("boundCidrs")}: ["10.0.0.0/16"] }.`,
                 );
         }),
         refuseIf(
@@ -192,7 +192,7 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
             if ((args.snapshot?.canaryMount ?? path) !== path)
                 refuse(
                     property,
-                    "The path differs from snapshot.canaryMount, but there is only one canary. Give the same path.",
+                    `The path differs from ${spellArgument("snapshot.canaryMount")}, but there is only one canary. Give the same path.`,
                 );
             if (`${args.mount}/`.startsWith(`${path}/`) || `${path}/`.startsWith(`${args.mount}/`))
                 refuse(

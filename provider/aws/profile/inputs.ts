@@ -7,6 +7,7 @@ import { isRegion } from "../../shared/region";
 import type { CheckFailure, CheckResult, PlannedInputs } from "../../engine/resource";
 import { isRoleArn, isSamlProviderArn } from "../../shared/arn";
 import { localFileSchema, signInSchema, commandWordSchema, type CredentialsRequest } from "./sign-in";
+import { spellArgument } from "../../shared/text/naming";
 
 /** AWS tools renew credentials once 15 minutes remain, so a session must last somewhat longer to be reused. */
 const MIN_DURATION_MS = 20 * 60_000;
@@ -71,6 +72,6 @@ export function checkProfile(inputs: unknown): CheckResult<CliProfileInputs> {
 function checkProviderArn({ signIn, providerArn }: PlannedInputs<CliProfileInputs>): readonly CheckFailure[] {
     if (providerArn === undefined || !isKnown<CliProfileInputs["signIn"]>(signIn)) return [];
     if (signIn.oidc === undefined) return [];
-    const reason = "This argument only applies to SAML, not to signIn.oidc. Remove it.";
+    const reason = `This argument only applies to SAML, not to ${spellArgument("signIn.oidc")}. Remove it.`;
     return [{ property: "providerArn", reason }];
 }

@@ -3,6 +3,7 @@ import type { CheckFailure } from "../../engine/resource";
 import { findWordProblem } from "./command-line";
 import { findProgram, type Machine } from "../../shared/files/find-program";
 import { locateGlobalScript } from "./command-path";
+import { nameArgument } from "../../shared/text/naming";
 
 export interface ProfileCommand {
     /** The program and its first arguments. */
@@ -20,7 +21,9 @@ export function checkCommandOnMachine(
         const problem = path === undefined ? undefined : findWordProblem(path, machine.platform);
         if (problem === undefined) return [];
         const hint =
-            property === "command" ? " Move the project, or set `command` to another installation." : "";
+            property === "command"
+                ? ` Move the project, or set ${nameArgument("command")} to another installation.`
+                : "";
         return [{ property, reason: `The path ${path} cannot be used in a profile. ${problem}${hint}` }];
     });
     if (machine.platform !== "win32") return pathFailures;
@@ -34,7 +37,7 @@ function checkWindowsShim([name = ""]: readonly string[], machine: Machine): rea
     if (shim === undefined) return [];
     const cliScript = locateGlobalScript(shim);
     const hint = machine.exists(cliScript) ? `, or set it to ${JSON.stringify(["node.exe", cliScript])}` : "";
-    const reason = `On Windows, ${name} is the script ${shim}, which the AWS CLI does not find. Remove \`command\`${hint}.`;
+    const reason = `On Windows, ${name} is the script ${shim}, which the AWS CLI does not find. Remove ${nameArgument("command")}${hint}.`;
     return [{ property: "command", reason }];
 }
 

@@ -5,6 +5,7 @@ import { filePathSchema } from "../../shared/files/path";
 import { findWordProblem } from "./command-line";
 import { OKTA_FACTORS } from "./okta-factors";
 import { shortenPath } from "./command-path";
+import { spellArgument } from "../../shared/text/naming";
 
 /** A string that is safe to use in a `credential_process` command line. */
 export const commandWordSchema = z.string().superRefine((text, context) => {
@@ -77,7 +78,7 @@ export const signInSchema = z
         error: "Set exactly one of: keycloak, adfs, okta, oidc.",
     })
     .refine(({ oidc }) => oidc?.clientSecretFile === undefined || oidc.clientSecretEnv === undefined, {
-        error: "Set only one of oidc.clientSecretFile and oidc.clientSecretEnv.",
+        error: `Set only one of ${spellArgument("oidc.clientSecretFile")} and ${spellArgument("oidc.clientSecretEnv")}.`,
     });
 
 export type SignIn = z.output<typeof signInSchema>;

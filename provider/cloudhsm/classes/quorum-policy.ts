@@ -4,6 +4,7 @@ import { DynamicResource } from "../../engine/classes/dynamic";
 import { listPolicyWarnings, type ApprovalPolicy } from "../quorum/policy";
 import { formatSteps } from "../message-format";
 import { createResourceLog } from "./log";
+import { quoteArgument } from "../../shared/text/naming";
 
 /** An administrator of the HSMs who approves operations. */
 export interface ApproverArgs {
@@ -52,8 +53,7 @@ export interface QuorumPolicyArgs {
     allowLockout?: string;
 }
 
-const SECRET_STEPS_WARNING =
-    "some steps must be done by hand. They name approvers, who are secret: read them in the output `pending`.";
+const SECRET_STEPS_WARNING = `some steps must be done by hand. They name approvers, who are secret: read them in the output ${quoteArgument("pending")}.`;
 
 /**
  * Sets who approves operations on an AWS CloudHSM cluster, and how many approvals each operation needs. Tested against

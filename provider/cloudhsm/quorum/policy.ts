@@ -11,6 +11,7 @@ import { throwOnViolations, type Violation } from "../violations";
 import { usernameSchema } from "../names";
 import type { QuorumService } from "../operation/operation";
 import { joinNames } from "../../shared/text/join-names";
+import { quoteArgument, spellArgument } from "../../shared/text/naming";
 
 export interface Approver {
     /** The administrator's user name in the HSMs. */
@@ -51,8 +52,8 @@ const SPARE_APPROVERS = 2;
 type Requirement = readonly [service: QuorumService, approvals: number];
 
 const MISSING_COUNT_MESSAGES = {
-    user: "Set the number of approvals for `user`: without it, a single administrator could create and delete the others.",
-    quorum: "Set the number of approvals for `quorum`: without it, a single administrator could lower the other numbers.",
+    user: `Set the number of approvals for ${quoteArgument("user")}: without it, a single administrator could create and delete the others.`,
+    quorum: `Set the number of approvals for ${quoteArgument("quorum")}: without it, a single administrator could lower the other numbers.`,
 } as const;
 
 const requiredCountSchema = (service: keyof typeof MISSING_COUNT_MESSAGES) =>
@@ -167,7 +168,7 @@ function validateKeys({ approvers }: ApprovalPolicy): PolicyViolation[] {
         const violations: (PolicyViolation | false)[] = [
             !isRegistrable && {
                 kind: "key",
-                problem: `The quorumKey of ${name} is not a 2048-bit RSA public key.`,
+                problem: `The ${spellArgument("quorumKey")} of ${name} is not a 2048-bit RSA public key.`,
                 remedy: `Use their public key, PEM: openssl rsa -in ${name}.key -pubout. If they have no key yet, they create one: openssl genrsa -out ${name}.key 2048.`,
             },
             invalidSshKeys.length > 0 && {

@@ -7,6 +7,7 @@ import { MIN_QUORUM } from "./policy";
 import type { QuorumPlan, QuorumChange } from "./quorum-plan";
 import type { QuorumValues } from "../session";
 import { joinNames } from "../../shared/text/join-names";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 export interface StepContext {
     /** The cluster's id. */
@@ -65,7 +66,7 @@ export function listManualSteps(plan: QuorumPlan, context: StepContext): readonl
         ),
         ...unsupportedServices.map(
             (service) =>
-                `The cluster does not support a quorum for the service ${service}. Remove it from \`approvals\`.`,
+                `The cluster does not support a quorum for the service ${service}. Remove it from ${nameArgument("approvals")}.`,
         ),
         ...listQuorumValueSteps(changesToApprove, context),
     ];
@@ -163,7 +164,8 @@ function listQuorumValueSteps(changes: readonly QuorumChange[], { values }: Step
         ([service, value]) => `${service}: ${values[service] ?? 1}, not ${value}`,
     );
     const declarations = changes.map(
-        ([service, value]) => `{ action: "setQuorumValue", service: "${service}", value: ${value} }`,
+        ([service, value]) =>
+            `{ ${spellArgument("action")}: "setQuorumValue", ${spellArgument("service")}: "${service}", ${spellArgument("value")}: ${value} }`,
     );
     return [
         `The HSMs require other numbers of approvals than the policy (${differences.join("; ")}). Changing them also requires approvals: declare an ApprovedOperation${declarations.length > 1 ? " for each, one after the other," : ""} with ${declarations.join(", then ")}.`,
@@ -171,7 +173,7 @@ function listQuorumValueSteps(changes: readonly QuorumChange[], { values }: Step
 }
 
 function formatAdminOperation(action: string, username: string): string {
-    return `{ action: "${action}", username: "${username}", role: "admin" }`;
+    return `{ ${spellArgument("action")}: "${action}", ${spellArgument("username")}: "${username}", ${spellArgument("role")}: "admin" }`;
 }
 
 function listLoginCommands(username: string, { cluster, command = DEFAULT_CLI_PATH }: StepContext): string[] {

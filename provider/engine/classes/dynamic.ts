@@ -2,7 +2,7 @@
 import type { Client } from "@grpc/grpc-js";
 import * as pulumi from "@pulumi/pulumi";
 import { AUTONAMING_SETTING } from "../../shared/autonaming";
-import { getNaming } from "../../shared/text/naming";
+import { getNaming, quoteArgument } from "../../shared/text/naming";
 import {
     ACCOUNTS_INPUT,
     AUTONAMING_INPUT,
@@ -30,8 +30,7 @@ export { providerSource, RUNTIME } from "../installation/provider-source";
 
 if (!isProgramProcess()) offerDynamicHost(process.env);
 
-const NEEDS_PLUGIN =
-    "This option needs the plugin (`npx portcullis plugin`). Without the plugin, import the object with `adopt`.";
+const NEEDS_PLUGIN = `This option needs the plugin (\`npx portcullis plugin\`). Without the plugin, import the object with ${quoteArgument("adopt")}.`;
 const IMPORT_OPTIONS: UnsupportedOptions = { import: NEEDS_PLUGIN, id: NEEDS_PLUGIN };
 
 /** Returns the stack's full name, once the engine knows that a program runs. Deletions are only checked if it does. */

@@ -4,6 +4,7 @@ import { PACKAGE } from "../engine-names";
 import { throwIfFailures } from "../../shared/invalid-args";
 import type { CheckFailure } from "../resource";
 import { getProviderPackage } from "./internals";
+import { quoteArgument, spellArgument } from "../../shared/text/naming";
 
 /** Maps the name of each unsupported option to advice on what to do instead. */
 export type UnsupportedOptions = Readonly<Record<string, string>>;
@@ -12,8 +13,7 @@ export const TIMEOUT_OPTIONS: UnsupportedOptions = {
     customTimeouts: "Each call to the account has its own time limit. Remove the option.",
 };
 
-const PROVIDER_REMEDY =
-    'Pass a `Provider` of pulumi-portcullis instead, or list both providers in `providers`: new Provider("shop", { profile: "shop" }).';
+const PROVIDER_REMEDY = `Pass a \`Provider\` of pulumi-portcullis instead, or list both providers in ${quoteArgument("providers")}: new Provider("shop", { profile: "shop" }).`;
 
 /** @throws PortcullisError `InvalidInput`, listing every unsupported option that is set, and `otherFailures` */
 export function validateOptions(
@@ -26,7 +26,7 @@ export function validateOptions(
     const failures = Object.entries(opts).flatMap(([option, value]): CheckFailure[] => {
         if (!Object.hasOwn(unsupported, option) || !isSet(value)) return [];
         const reason = `It would have no effect. ${unsupported[option] ?? ""}`;
-        return [{ property: `option ${option}`, reason }];
+        return [{ property: `option ${spellArgument(option)}`, reason }];
     });
     throwIfFailures(type, name, [...failures, ...otherFailures]);
 }

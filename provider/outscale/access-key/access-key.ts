@@ -46,6 +46,7 @@ import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { READ_CACHE_MS } from "../read-cache";
+import { nameArgument } from "../../shared/text/naming";
 
 export type { AccessKeyInputs, AccessKeyState };
 
@@ -302,7 +303,7 @@ async function adoptKey(
             code: "AmbiguousMatch",
             property: "adoptId",
             problem: `Cannot adopt ${accessKeyId}: ${inputs.userName === undefined ? "the user whose key the provider uses" : `the user "${inputs.userName}"`} has no such access key.`,
-            remedy: "Correct `adoptId` or `userName`, or remove `adoptId` to create a key.",
+            remedy: `Correct ${nameArgument("adoptId")} or ${nameArgument("userName")}, or remove ${nameArgument("adoptId")} to create a key.`,
         });
     }
     const since = formatApiDate(now);
@@ -352,6 +353,6 @@ function adoptedKeyGoneError(accessKeyId: string): PortcullisError {
         code: "AmbiguousMatch",
         property: "adoptId",
         problem: `The adopted access key ${accessKeyId} is gone from the account.`,
-        remedy: "Remove it from the program, or correct `adoptId`, and run `pulumi refresh`.",
+        remedy: `Remove it from the program, or correct ${nameArgument("adoptId")}, and run \`pulumi refresh\`.`,
     });
 }

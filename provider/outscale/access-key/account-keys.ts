@@ -5,6 +5,7 @@ import type { AccessKey, AccessKeySecretKey, User } from "../api/calls";
 import type { CallOptions, OutscaleApi } from "../api/client";
 import { deleteOnce } from "../api/exactly-once";
 import { optionalExpiration, parseApiDate } from "../dates";
+import { nameSetting } from "../../shared/text/naming";
 
 /** The name of the EIM (OUTSCALE's IAM) user that owns a key. Undefined means the caller, which is usually root. */
 export type KeyOwner = string | undefined;
@@ -306,7 +307,7 @@ export function refuseIfProviderKey(
         code: "Lockout",
         problem: `Refused to ${action} the access key ${accessKeyId}: the provider itself uses it.`,
         remedy:
-            "Configure another key of this account for the provider (`outscale:accessKeyId` with `outscale:secretKeyId`, " +
+            `Configure another key of this account for the provider (\`${nameSetting("accessKeyId")}\` with \`${nameSetting("secretKeyId")}\`, ` +
             "or another profile) and run again. This change was not made.",
     });
 }

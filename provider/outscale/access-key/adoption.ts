@@ -20,6 +20,7 @@ import {
 import type { AccessKeyInputs } from "./inputs";
 import { computeExpirationDate } from "./timing";
 import { toWarnings, type Message } from "../../shared/access/result";
+import { nameArgument } from "../../shared/text/naming";
 
 /** The setting that revives a key: a later expiration date (or none), or a switch to ACTIVE. */
 export type Revival = "expirationDate" | "state";
@@ -60,7 +61,7 @@ export function refuseRevivalOnAdoption(
             property: "state",
             problem: formatProblem("it is INACTIVE, and this program would activate it."),
             remedy:
-                'Adopt it with `state: "INACTIVE"`. To reactivate the key, change `state` in a later deployment, whose ' +
+                `Adopt it with ${nameArgument("state", '"INACTIVE"')}. To reactivate the key, change ${nameArgument("state")} in a later deployment, whose ` +
                 "preview shows that. Nothing has been changed.",
         });
     }
@@ -74,8 +75,8 @@ export function refuseRevivalOnAdoption(
             `${hasExpired ? "it expired" : "it expires"} on ${expiresAt}, and without a date it would never expire.`,
         ),
         remedy: hasExpired
-            ? "Remove it from the program or, to make it work again, set `expirationDate`. Nothing has been changed."
-            : `Set this date in the program (\`expirationDate: "${expiresAt}"\`), or another one. To let it never expire, remove ` +
+            ? `Remove it from the program or, to make it work again, set ${nameArgument("expirationDate")}. Nothing has been changed.`
+            : `Set this date in the program (${nameArgument("expirationDate", `"${expiresAt}"`)}), or another one. To let it never expire, remove ` +
               "the date in a later deployment, whose preview shows that. Nothing has been changed.",
     });
 }
@@ -116,7 +117,7 @@ export function warnOfRevival(
     const works = (key: KeySettings): boolean => key.state === "ACTIVE" && getExpiryMs(key) > now.getTime();
     if (works(before) || !works(after)) return undefined;
     return toWarnings([
-        `This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare \`state: "INACTIVE"\`.`,
+        `This update makes the access key ${accessKeyId} work again. It was ${describeSettings(before)}. If it was ended on purpose, declare ${nameArgument("state", '"INACTIVE"')}.`,
     ]);
 }
 

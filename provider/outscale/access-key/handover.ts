@@ -4,6 +4,7 @@ import { UNKNOWN, type PlannedInputs } from "../../engine/resource";
 import type { AccessKeyInputs } from "./inputs";
 import type { AccessKeyState } from "./state";
 import { canRemovePreviousKey, computeExpirationDate, toPreviousKey, type PreviousKey } from "./timing";
+import { nameArgument } from "../../shared/text/naming";
 
 export function isKeyConfirmed(accessKeyId: string | undefined, inUse: readonly string[] = []): boolean {
     return inUse.some((text) => text.trim().toUpperCase() === accessKeyId);
@@ -64,7 +65,9 @@ export function reportNewKey(state: AccessKeyState): string {
 function describeDelivery({ tag, plan, userName }: AccessKeyState): string {
     const label = plan === undefined ? undefined : tag.split(` ${plan}-key-`)[1];
     const alternative =
-        plan !== undefined && label === undefined ? " AccountMfa outputs both in `accessKeys`." : "";
+        plan !== undefined && label === undefined
+            ? ` AccountMfa outputs both in ${nameArgument("accessKeys")}.`
+            : "";
     return describeHandover(userName, label) + alternative;
 }
 
@@ -72,7 +75,9 @@ function describeDelivery({ tag, plan, userName }: AccessKeyState): string {
 export function describeHandover(userName: string | undefined, label: string | undefined): string {
     const holder = userName === undefined ? "its holder" : `the user "${userName}"`;
     const source =
-        label === undefined ? "outputs `accessKeyId` and `secretKey`" : `output \`accessKeys["${label}"]\``;
+        label === undefined
+            ? `outputs ${nameArgument("accessKeyId")} and ${nameArgument("secretKey")}`
+            : `output ${nameArgument(`accessKeys["${label}"]`)}`;
     return `Give ${holder} the new key, from the ${source}.`;
 }
 
@@ -92,7 +97,7 @@ export function describeDeadline(previous: PreviousKey): string {
 }
 
 export function describeConfirmation(accessKeyId: string): string {
-    return `Once it is in use, add "${accessKeyId}" to \`inUse\`, and run \`pulumi up\`.`;
+    return `Once it is in use, add "${accessKeyId}" to ${nameArgument("inUse")}, and run \`pulumi up\`.`;
 }
 
 /** @param time ISO 8601 in UTC */

@@ -5,6 +5,7 @@ import { checkInputs, isKnown } from "../../engine/inputs";
 import { UNKNOWN, type CheckFailure, type CheckResult, type PlannedInputs } from "../../engine/resource";
 import { parseApiDate, isSameInstant } from "../dates";
 import { protectionOrPlanFields } from "../schemas";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 /** The tag prefix of a key that is still being created, and whose secret Pulumi has not output yet. */
 export const PENDING_TAG_PREFIX = "portcullis-pending ";
@@ -62,8 +63,7 @@ export function findUnboundedKeyFailures(inputs: PlannedKey, lastInputs: unknown
     const last = z.looseObject({}).catch({}).parse(lastInputs);
     const isDeployedSo = Object.keys(last).length > 0 && isUnbounded(last);
     if (!isUnbounded(inputs) || inputs.adoptId !== undefined || isDeployedSo) return [];
-    const reason =
-        'This access key would never expire, and would have all rights of the user that Pulumi deploys as. Set at least one of `userName`, `lifetime` (such as "90d") and `expirationDate`.';
+    const reason = `This access key would never expire, and would have all rights of the user that Pulumi deploys as. Set at least one of ${nameArgument("userName")}, ${nameArgument("lifetime")} (such as "90d") and ${nameArgument("expirationDate")}.`;
     return [{ property: "userName", reason }];
 }
 
@@ -72,7 +72,10 @@ function findInputFailures(inputs: PlannedKey, now: Date, lastInputs: unknown): 
     const { expirationDate, lifetime, rotateBefore, overlap, adoptId } = inputs;
     const failWith = (property: string, reason: string): readonly CheckFailure[] => [{ property, reason }];
     if (expirationDate !== undefined && lifetime !== undefined) {
-        return failWith("lifetime", "Cannot be combined with `expirationDate`. Remove one of them.");
+        return failWith(
+            "lifetime",
+            `Cannot be combined with ${nameArgument("expirationDate")}. Remove one of them.`,
+        );
     }
     if (typeof expirationDate === "string") {
         const lastParsed = lastExpirationSchema.safeParse(lastInputs);
@@ -93,8 +96,8 @@ function findInputFailures(inputs: PlannedKey, now: Date, lastInputs: unknown): 
         if (overlap === undefined) return [];
         const reason =
             adoptId === undefined
-                ? "Only keys with a `lifetime` are rotated. Set `lifetime`, or remove `overlap`."
-                : "An adopted key is never rotated, so `overlap` has no effect. Remove it.";
+                ? `Only keys with a ${nameArgument("lifetime")} are rotated. Set ${nameArgument("lifetime")}, or remove ${nameArgument("overlap")}.`
+                : `An adopted key is never rotated, so ${nameArgument("overlap")} has no effect. Remove it.`;
         return failWith("overlap", reason);
     }
     if (adoptId !== undefined) {
@@ -106,7 +109,7 @@ function findInputFailures(inputs: PlannedKey, now: Date, lastInputs: unknown): 
     if (lifetime === undefined) {
         return failWith(
             "rotateBefore",
-            "Only keys with a `lifetime` are rotated. Set `lifetime` instead of a date.",
+            `Only keys with a ${nameArgument("lifetime")} are rotated. Set ${nameArgument("lifetime")} instead of a date.`,
         );
     }
     return checkRotationFitsLifetime(inputs, "rotateBefore");
@@ -123,7 +126,7 @@ function checkRotationFitsLifetime(
     const [lifetimeMs, rotateBeforeMs] = [parseDuration(lifetime), parseDuration(rotateBefore)];
     const overlapMs = overlap === undefined ? rotateBeforeMs : parseDuration(overlap);
     if (rotateBeforeMs + overlapMs < lifetimeMs) return [];
-    const reason = `rotateBefore (${rotateBefore}) and overlap (${overlap ?? rotateBefore}) together must be shorter than lifetime (${lifetime}). Shorten one of them, or lengthen lifetime.`;
+    const reason = `${spellArgument("rotateBefore")} (${rotateBefore}) and overlap (${overlap ?? rotateBefore}) together must be shorter than lifetime (${lifetime}). Shorten one of them, or lengthen lifetime.`;
     return [{ property, reason }];
 }
 

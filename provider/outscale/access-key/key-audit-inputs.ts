@@ -7,6 +7,7 @@ import { accountRecordSchema } from "../policy/account-record";
 import { parseApiDate } from "../dates";
 import { maxExpirationSchema } from "../policy/inputs";
 import { protectionOrPlanFields, stringSetSchema } from "../schemas";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 const dateOrLifetimeSchema = z
     .string()
@@ -60,11 +61,11 @@ function findInputFailures(
         })),
         ...tooLongLifetimes.map(([id]) => ({
             property: `expire.${id}`,
-            reason: `Must be shorter than maxAccessKeyExpiration (${String(maximum)}).`,
+            reason: `Must be shorter than ${spellArgument("maxAccessKeyExpiration")} (${String(maximum)}).`,
         })),
         ...idsInBothLists.map((id) => ({
             property: "remove",
-            reason: `${String(id)} is also in \`expire\`. Remove it from one of them.`,
+            reason: `${String(id)} is also in ${nameArgument("expire")}. Remove it from one of them.`,
         })),
     ];
 }

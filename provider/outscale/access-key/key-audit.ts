@@ -37,6 +37,7 @@ import {
     type Policy,
 } from "../policy/trusted-session";
 import { toWarnings } from "../../shared/access/result";
+import { nameArgument } from "../../shared/text/naming";
 
 export interface KeyAuditState extends KeyAuditInputs {
     /** The account's keys (without secrets) and policy, as they were before this resource changed anything. */
@@ -137,7 +138,7 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
         if (left.length > 0)
             context.log?.(
                 toWarnings([
-                    `The keys in \`expire\` are no longer extended, and their dates are not lifted. ${left.join(" ")} ${HOW_TO_CHANGE_DATE}`,
+                    `The keys in ${nameArgument("expire")} are no longer extended, and their dates are not lifted. ${left.join(" ")} ${HOW_TO_CHANGE_DATE}`,
                 ]),
             );
     },
@@ -301,7 +302,7 @@ function providerKeyExpiringError(expiryProblem: string): PortcullisError {
         code: "Lockout",
         problem: `Refused to continue: ${expiryProblem}`,
         remedy:
-            "Extend it with a duration in `expire`, or configure another key of the root user for the provider. " +
+            `Extend it with a duration in ${nameArgument("expire")}, or configure another key of the root user for the provider. ` +
             "Changes that this resource has already made remain.",
     });
 }
@@ -343,7 +344,7 @@ function unknownKeyError(accessKeyId: string): PortcullisError {
     return new PortcullisError({
         code: "AmbiguousMatch",
         property: "expire",
-        problem: `\`expire\` names the access key ${accessKeyId}, but that key belongs to neither the root user nor any EIM user of the account.`,
+        problem: `${nameArgument("expire")} names the access key ${accessKeyId}, but that key belongs to neither the root user nor any EIM user of the account.`,
         remedy: "Correct the id, or remove it. Nothing has been changed.",
     });
 }
@@ -353,9 +354,9 @@ function expiredKeyError({ accessKeyId, expirationDate }: OwnedKey): PortcullisE
     return new PortcullisError({
         code: "AmbiguousMatch",
         property: "expire",
-        problem: `\`expire\` names the access key ${accessKeyId}, which expired on ${expirationDate ?? ""}. Setting a new date would reactivate it for anyone who has a copy.`,
+        problem: `${nameArgument("expire")} names the access key ${accessKeyId}, which expired on ${expirationDate ?? ""}. Setting a new date would reactivate it for anyone who has a copy.`,
         remedy:
-            "Remove it from `expire`: `trustedSession` ignores expired keys. To delete the key, add it to `remove`. " +
+            `Remove it from ${nameArgument("expire")}: ${nameArgument("trustedSession")} ignores expired keys. To delete the key, add it to ${nameArgument("remove")}. ` +
             "Nothing has been changed.",
     });
 }

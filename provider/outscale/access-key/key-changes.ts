@@ -9,6 +9,7 @@ import { findRevivals } from "./adoption";
 import { accessKeySchema, checkAccessKey, type AccessKeyInputs } from "./inputs";
 import { keyAuditSchema } from "./key-audit-inputs";
 import { computeExpirationDate, type KeyExpiry, type KeyRotation } from "./timing";
+import { nameArgument } from "../../shared/text/naming";
 
 /** The rows for one caller. Neither quotes a deployed argument, which may have been secret. */
 export interface KeyChange {
@@ -92,7 +93,7 @@ export function listAuditChanges(outputs: unknown, inputs: UncheckedInputs, now:
     const before = auditSchema.safeParse(outputs).data;
     const after = auditSchema.pick({ expire: true, remove: true }).safeParse(inputs).data;
     if (hasUnknown([inputs.expire, inputs.remove]))
-        return [{ who: "the keys in `expire`", gain: "with dates that are not known yet" }];
+        return [{ who: `the keys in ${nameArgument("expire")}`, gain: "with dates that are not known yet" }];
     const removed = (after?.remove ?? []).filter((id) => before?.remove.includes(id) !== true);
     const extended = Object.entries(after?.expire ?? {}).filter(([id, end]) => {
         if (before === undefined || before.expire[id] === end) return false;

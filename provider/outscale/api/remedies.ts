@@ -3,6 +3,7 @@ import { noProxyVariable, type ProxyName } from "../../shared/https/proxy";
 import { locatePage } from "../../shared/manual";
 import type { CertificateSummary } from "./identity";
 import { classifyRefusal, type RefusalFields } from "./refusal-kind";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 /** The API's error, and the circumstances of the call that caused it. */
 export interface RefusalContext extends RefusalFields {
@@ -17,7 +18,7 @@ export interface RefusalContext extends RefusalFields {
 
 const LOCKOUT_ADVICE =
     "If a deployment was interrupted, run `pulumi up` first. If everyone is locked out, run it from a backup address " +
-    "(`backupIpRanges`); without one, only OUTSCALE Support can restore access.";
+    `(${quoteArgument("backupIpRanges")}); without one, only OUTSCALE Support can restore access.`;
 /** OUTSCALE accepts a call within 5 minutes of its timestamp. This tolerance leaves 1 minute for network delay. */
 const CLOCK_TOLERANCE_MS = 4 * 60_000;
 
@@ -65,7 +66,7 @@ function formatProxyNote(proxy: ProxyName | undefined): string {
     if (proxy === undefined) return "";
     return (
         `Note that the call went through the proxy ${proxy.origin}, so OUTSCALE saw the proxy's address, not this ` +
-        "machine's. Use that address in IP rules and in `sourceIp` of `protect`, or add the endpoint's host to " +
+        `machine's. Use that address in IP rules and in ${nameArgument("sourceIp")} of ${nameArgument("protect")}, or add the endpoint's host to ` +
         `${noProxyVariable()} to call directly. `
     );
 }
@@ -90,7 +91,7 @@ function explainNoMatchingRule({ certificate, now }: RefusalContext): string {
     return (
         `Check the client certificate presented (${subject}): an API access rule must name the CA that ` +
         `signed it. If the rule lists CNs, they must include the certificate's CN. If the rule lists addresses, they must include this machine's address. The certificate must also ` +
-        `allow client authentication. In AccountMfa, \`operator\` chooses another client's certificate. ${LOCKOUT_ADVICE}`
+        `allow client authentication. In AccountMfa, ${nameArgument("operator")} chooses another client's certificate. ${LOCKOUT_ADVICE}`
     );
 }
 

@@ -14,6 +14,7 @@ import { READ_CACHE_MS } from "../read-cache";
 import { getRunState } from "../run-state";
 import { extractAccountEvidence, isConclusive, type Evidence } from "./evidence";
 import { readStackRecords } from "./stack-records";
+import { nameSetting } from "../../shared/text/naming";
 
 /** The environment variable that moves the stack to another account. Its value is that account's id. */
 export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
@@ -221,7 +222,7 @@ function describeLiveAccount(api: OutscaleApi, liveId: string): string {
 function describeHowToConnect({ origin: { keySource } }: OutscaleApi): string {
     const remedy = "Use the credentials of the stack's account.";
     return keySource?.startsWith("profile") === true
-        ? `${remedy} The current ones are from ${keySource}: name another profile in \`outscale:profile\`.`
+        ? `${remedy} The current ones are from ${keySource}: name another profile in \`${nameSetting("profile")}\`.`
         : remedy;
 }
 

@@ -22,6 +22,7 @@ import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
 import { locatePage } from "../../shared/manual";
 import { LIMITS } from "../../shared/input/limits";
+import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 const schema = z.object({
     caPem: pemSchema,
@@ -203,7 +204,7 @@ function findReusableCa(inputs: CaInputs, existing: readonly ApiCa[], claimedIds
             alike: "this certificate",
             missing: "CA with that id and this certificate",
         },
-        remedy: "Correct `adoptId` or `caPem`; a CA's certificate cannot be changed.",
+        remedy: `Correct ${nameArgument("adoptId")} or ${nameArgument("caPem")}; a CA's certificate cannot be changed.`,
     });
 }
 
@@ -253,8 +254,8 @@ function notAdmittedError(cause: unknown): PortcullisError {
             "The account already restricts API access, and admits none of this program's certificates. Nothing was changed.",
         remedy:
             "Check that no other component or stack manages this account, and that a `Provider` has the intended settings. " +
-            "If the component was renamed, give its old name in the `aliases` option. If its state was lost, deploy from a " +
-            `backup address, or configure a certificate that is still admitted (\`outscale:x509CertPath\`, \`outscale:x509KeyPath\`): see ${locatePage("docs/emergency/lost.md")}.`,
+            `If the component was renamed, give its old name in the ${nameArgument("aliases")} option. If its state was lost, deploy from a ` +
+            `backup address, or configure a certificate that is still admitted (\`${nameSetting("x509CertPath")}\`, \`${nameSetting("x509KeyPath")}\`): see ${locatePage("docs/emergency/lost.md")}.`,
         cause,
     });
 }

@@ -2,6 +2,7 @@
 import type { CertificateList, ListedCertificate } from "../../pki/clients/history";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { decideAccess } from "../lockout/access-decision";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 export interface CertificateRule {
     /** The key identifiers of its authorities; undefined for one that is not known. Empty for an address rule. */
@@ -81,8 +82,8 @@ export function markRefused(list: CertificateList, rules: readonly CertificateRu
 export type AuthorityKind = "made" | "given" | "plain";
 
 const DROP_AUTHORITY: Readonly<Record<AuthorityKind, string>> = {
-    made: "set `authority.keepPrevious: false`",
-    given: "remove its CA from `authority.certificates`",
+    made: `set ${quoteArgument("authority.keepPrevious", "false")}`,
+    given: `remove its CA from ${quoteArgument("authority.certificates")}`,
     plain: "remove its CA from the access rules",
 };
 
@@ -104,12 +105,14 @@ export function planEndings(
         if (isIssuerIdle && (isNameInUse || status !== "removed"))
             return `${DROP_AUTHORITY[kind]} once the new certificates are in use`;
         if (kind === "plain")
-            return `${isNameInUse ? "change `commonName`, hand out that certificate, and then " : ""}list only current common names in the rules' \`cns\``;
+            return `${isNameInUse ? `change ${nameArgument("commonName")}, hand out that certificate, and then ` : ""}list only current common names in the rules' ${nameArgument("cns")}`;
         const accepting = rules.filter((rule) => acceptsCertificate(rule, certificate));
-        const limit = accepting.some(({ cns }) => cns.length === 0) ? ["set `onlyClients: true`"] : [];
+        const limit = accepting.some(({ cns }) => cns.length === 0)
+            ? [`set ${nameArgument("onlyClients", "true")}`]
+            : [];
         if (!isNameInUse) {
             const unlist = accepting.some(({ cns }) => cns.length > 0)
-                ? ["take its common name out of `cns` in `rules`"]
+                ? [`take its common name out of ${nameArgument("cns")} in ${nameArgument("rules")}`]
                 : [];
             return [...limit, ...unlist].join(" and ");
         }
@@ -119,7 +122,7 @@ export function planEndings(
         ].join(", and ");
         return kind === "given"
             ? rename
-            : `raise \`authority.generation\` with \`keepPrevious: true\`, and set \`keepPrevious: false\` once the new certificates are in use. Or ${rename}`;
+            : `raise ${nameArgument("authority.generation")} with ${nameArgument("keepPrevious", "true")}, and set ${nameArgument("keepPrevious", "false")} once the new certificates are in use. Or ${rename}`;
     };
 }
 

@@ -26,8 +26,9 @@ import { formatLockoutOverride } from "../lockout/refusal-text";
 import { asArray } from "../plan/api-access-plan";
 import { admitsFrom, type CertificateRule } from "./admission";
 import type { UpdatedList } from "./update-list";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
-const HANDOVER_HEADING = "Hand out the new certificates, from the output `certificates`, to:";
+const HANDOVER_HEADING = `Hand out the new certificates, from the output ${quoteArgument("certificates")}, to:`;
 const ALL_SERIALS = "`portcullis status --details` lists them all.";
 
 /** Returns undefined if the update issues nothing. */
@@ -49,7 +50,7 @@ export function describeHandovers(
         .map(({ who, serial }) => `  ${who}: ${formatConfirmation(serial)}`);
     const confirmation =
         values.length < toConfirm.length
-            ? formatParagraph("`pulumi up` prints the serial numbers to add to `inUse`.")
+            ? formatParagraph(`\`pulumi up\` prints the serial numbers to add to ${nameArgument("inUse")}.`)
             : [
                   ...formatParagraph("Confirm each once it is in use, or at once if only Pulumi uses it:"),
                   ...values.slice(0, MAX_NAMES),
@@ -157,10 +158,10 @@ export function formatUnconfirmedLosses(successors: CertificateList, token: stri
     return [
         ...wrapText(`This change might lock out ${names}. Their access has not changed.`, LINE_WIDTH),
         ...formatField("The reason:", [
-            "their earlier certificates stop working, and `inUse` does not confirm that they use the new ones",
+            `their earlier certificates stop working, and ${nameArgument("inUse")} does not confirm that they use the new ones`,
         ]),
         ...formatField("To fix it:", [
-            `hand out the new certificates, and add ${joinNamesTruncated(serials, MAX_NAMES)} to \`inUse\``,
+            `hand out the new certificates, and add ${joinNamesTruncated(serials, MAX_NAMES)} to ${nameArgument("inUse")}`,
             ...(serials.length > MAX_NAMES ? [ALL_SERIALS] : []),
         ]),
         ...formatField("If you mean it:", [formatLockoutOverride(token)]),

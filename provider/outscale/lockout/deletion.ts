@@ -5,6 +5,7 @@ import { withFallbackCertificates } from "./account-access";
 import type { OutscaleApi } from "../api/client";
 import { listPlanCertificates } from "./fallback-certificates";
 import type { ProtectionInputs } from "../schemas";
+import { nameArgument } from "../../shared/text/naming";
 
 /**
  * Returns the API client for a deletion. The TLS client certificates in the resource's state may be outdated, so the
@@ -26,7 +27,7 @@ export function notRestoredError(subject: string, conflict: string): PortcullisE
     return new PortcullisError({
         code: "AmbiguousMatch",
         problem: `${subject} was not restored: this program ${conflict}.`,
-        remedy: "If the resource or its component was renamed, deploy once under the old name. Then rename it with the old name in the `aliases` option. This change was not made.",
+        remedy: `If the resource or its component was renamed, deploy once under the old name. Then rename it with the old name in the ${nameArgument("aliases")} option. This change was not made.`,
     });
 }
 

@@ -5,6 +5,7 @@ import { coversRange, isRange, parseRange } from "../../shared/ranges";
 import { connectIfPossible } from "../binding/online";
 import { loadAccountLocation, readStackSettings } from "../settings";
 import type { ApiContext } from "./account-access";
+import { nameArgument } from "../../shared/text/naming";
 
 /** RFC 5737 and RFC 3849. */
 const DOCUMENTATION_RANGES = ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "2001:db8::/32"];
@@ -22,7 +23,7 @@ export function findDocumentationFailures(
             (range) => isRange(range) && coversRange(DOCUMENTATION_RANGES.map(parseRange), parseRange(range)),
         );
     if (found === undefined || !isRealAccount(context)) return [];
-    const reason = `${found} is reserved for documentation, so nobody could get into the account from there. In \`${property}\`, replace it with a fixed public address of your own.`;
+    const reason = `${found} is reserved for documentation, so nobody could get into the account from there. In ${nameArgument(property)}, replace it with a fixed public address of your own.`;
     return [{ property, reason }];
 }
 

@@ -14,6 +14,7 @@ import { declaredRuleSchema, type DeclaredRule } from "../plan/declared-rule";
 import { withPreviousCertificates, LockoutError, findLockouts, type ProtectedIdentity } from "./protection";
 import type { Lockout, RefusedChange } from "./refusal-text";
 import { pemSchema, identitySchema, type ProtectionInputs } from "../schemas";
+import { nameArgument } from "../../shared/text/naming";
 
 const unknownSchema = z.custom<Unknown>((value) => value === UNKNOWN);
 const pemsSchema = z.union([unknownSchema, z.array(z.union([unknownSchema, pemSchema]))]).default([]);
@@ -94,7 +95,7 @@ export function formatAddressOnlyNote(planned: RulesAndProbe, now: Date): string
     if (findAdmittingRules(planned, now)?.every(isAddressRule) !== true) return undefined;
     return [
         "No rule admits the certificate that Pulumi deploys with, so later runs only",
-        "work from addresses that need no certificate. To avoid that, set `operator`",
+        `work from addresses that need no certificate. To avoid that, set ${nameArgument("operator")}`,
         "to a client that a rule admits.",
     ].join("\n");
 }
@@ -104,7 +105,7 @@ export function findProbeFailures(planned: RulesAndProbe, now: Date): readonly C
     if (findAdmittingRules(planned, now)?.length !== 0) return [];
     const reason =
         "No planned rule admits this certificate, so the next deployment would be locked out. Use a client " +
-        "that a rule admits (`operator` of AccountMfa), or keep a rule for an address (`backupIpRanges`).";
+        `that a rule admits (${nameArgument("operator")} of AccountMfa), or keep a rule for an address (${nameArgument("backupIpRanges")}).`;
     return [{ property: "probe", reason }];
 }
 

@@ -4,6 +4,7 @@ import { joinNamesTruncated, joinNames } from "../../shared/text/join-names";
 import { escapeControls } from "../../shared/text/escape-controls";
 import { wrapText } from "../../shared/text/wrap";
 import type { AccessDecision, AccessRule, Identity } from "./access-decision";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 /** A caller that must keep access, but that the rules after a change would no longer admit. */
 export interface Lockout {
@@ -132,20 +133,21 @@ function suggestOverlap({ previousLockouts = [], overlapArgument: argument }: Re
 }
 
 export function formatLockoutOverride(token: string): string {
-    return `set \`allowLockout: "${token}"\``;
+    return `set ${nameArgument("allowLockout", `"${token}"`)}`;
 }
 
 function suggestUnprotecting(
     { lockouts, protectedByDefault }: RefusedChange,
     names: readonly string[],
 ): string {
-    if (protectedByDefault === undefined) return `leave ${formatNameOrThem(names)} out of \`protect\``;
+    if (protectedByDefault === undefined)
+        return `leave ${formatNameOrThem(names)} out of ${nameArgument("protect")}`;
     const others = protectedByDefault
         .filter((name) => !lockouts.some(({ identity }) => identity.name === name))
-        .map((name) => `{ client: ${JSON.stringify(name)} }`);
+        .map((name) => `{ ${spellArgument("client")}: ${JSON.stringify(name)} }`);
     return others.length > MAX_NAMES
-        ? `list all other clients in \`protect\`, as in \`protect: [${String(others[0])}]\``
-        : `set \`protect: [${others.join(", ")}]\``;
+        ? `list all other clients in ${nameArgument("protect")}, as in ${nameArgument("protect", `[${String(others[0])}]`)}`
+        : `set ${nameArgument("protect", `[${others.join(", ")}]`)}`;
 }
 
 /** Explains how to remove the protection on purpose. Not offered if no rule would remain: nobody could deploy. */
@@ -160,6 +162,8 @@ function suggestOverride(change: RefusedChange, names: readonly string[]): strin
     if (remaining.every(({ authorities, pending }) => authorities.length === 0 && pending !== true))
         return [`${unprotect}, and deploy from an address that keeps access`];
     return [
-        hasAddressOnlyRule ? unprotect : `${unprotect}, and set \`operator\` to a client that keeps access`,
+        hasAddressOnlyRule
+            ? unprotect
+            : `${unprotect}, and set ${nameArgument("operator")} to a client that keeps access`,
     ];
 }

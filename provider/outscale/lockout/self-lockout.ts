@@ -19,6 +19,7 @@ import { READ_CACHE_MS } from "../read-cache";
 import { createRule, overwriteRule, readRules, removeRule } from "../rule/rule-calls";
 import { toCriteria, type DescribedCriteria } from "../rule/rule-criteria";
 import { getRunState } from "../run-state";
+import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 const TRIAL_DESCRIPTION = "Portcullis: temporary, while a change is tried";
 /** The wait between a rule change and the test call. OUTSCALE takes a moment to enforce a change. */
@@ -146,8 +147,8 @@ async function createRescueCertificate(now: Date): Promise<ClientCertificate & {
 
 function selfLockoutError(rule: ApiRule, isOperator: boolean, cause: unknown): PortcullisError {
     const remedy = isOperator
-        ? "Set `operator` to a client that a rule admits from this address"
-        : "Add a client whose private key Pulumi has, or configure a certificate that a rule admits (`outscale:x509CertPath`, `outscale:x509KeyPath`)";
+        ? `Set ${nameArgument("operator")} to a client that a rule admits from this address`
+        : `Add a client whose private key Pulumi has, or configure a certificate that a rule admits (\`${nameSetting("x509CertPath")}\`, \`${nameSetting("x509KeyPath")}\`)`;
     return new PortcullisError({
         code: "Lockout",
         problem: `This change would lock out Pulumi itself: once the access rule ${rule.ApiAccessRuleId} "${rule.Description}" is changed or deleted, the account refuses Pulumi's calls from this address. The rule was restored.`,

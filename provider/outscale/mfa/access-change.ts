@@ -30,6 +30,7 @@ import { isSameApiRule } from "../rule/rule-criteria";
 import { readPlanList, type StoredPlan } from "../upgrade-state";
 import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
+import { nameArgument } from "../../shared/text/naming";
 
 /** The account before the run has changed anything. */
 export interface LiveAccount {
@@ -138,7 +139,10 @@ function buildComparison(snapshot: PlanSnapshot, managedIds: ReadonlySet<string>
             ...describeAuthorities(pems),
         ]),
         kind: hints.isMade ? "made" : "given",
-        unknown: [...(hasUnknownDefault ? ["`defaultRule`"] : []), ...listUnknownHolders(inputs.holders)],
+        unknown: [
+            ...(hasUnknownDefault ? [nameArgument("defaultRule")] : []),
+            ...listUnknownHolders(inputs.holders),
+        ],
         unconfirmed: unconfirmed.map(({ holder }) => holder),
         now,
     };

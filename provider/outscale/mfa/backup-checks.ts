@@ -7,6 +7,7 @@ import { formatLockoutOverride } from "../lockout/refusal-text";
 import { asArray } from "../plan/api-access-plan";
 import { confirmRemoval } from "./holder-checks";
 import type { DeclaredPlan } from "./plan-facts";
+import { nameArgument } from "../../shared/text/naming";
 
 /** No owner of addresses has a shorter prefix. */
 const WIDEST_PREFIX = { 4: 8, 6: 16 };
@@ -25,7 +26,7 @@ export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
     const deployed = savedOutputs?.ruleIds.backup === undefined ? undefined : (last?.ipRanges ?? []);
     const planned = readBackupRanges(plan);
     const refuse = (problem: string, items: readonly string[], fix: string): readonly CheckFailure[] => {
-        const { isConfirmed, token } = confirmRemoval("`backupIpRanges`", items, plan);
+        const { isConfirmed, token } = confirmRemoval(nameArgument("backupIpRanges"), items, plan);
         const lines = [
             problem,
             ...formatField("To fix it:", [fix]),
@@ -36,9 +37,9 @@ export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
     // A trusted session admits no rule without a certificate.
     if (planned === undefined && deployed !== undefined && hints.hasSession !== true)
         return refuse(
-            "This change would remove `backupIpRanges`. If certificates then fail, only OUTSCALE Support can let you in.",
+            `This change would remove ${nameArgument("backupIpRanges")}. If certificates then fail, only OUTSCALE Support can let you in.`,
             ["all"],
-            "put `backupIpRanges` back",
+            `put ${nameArgument("backupIpRanges")} back`,
         );
     const texts = asArray(planned)
         .filter((text) => typeof text === "string")
@@ -52,7 +53,7 @@ export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
     const misspelt = texts.flatMap(findHostBits);
     if (prefixes.length === 0 || misspelt.length > 0) return misspelt;
     return refuse(
-        `This change would let an access key alone in from other people's addresses: \`backupIpRanges\` has a ${prefixes.join(" and a ")}.`,
+        `This change would let an access key alone in from other people's addresses: ${nameArgument("backupIpRanges")} has a ${prefixes.join(" and a ")}.`,
         prefixes,
         "list only addresses of your own",
     );
@@ -63,6 +64,6 @@ function findHostBits(text: string): readonly CheckFailure[] {
     const [address = ""] = text.split("/");
     const range = parseRange(text);
     if (parseRange(address).first === range.first) return [];
-    const reason = `${text} looks like one address, but admits all of ${formatCidr(range)}. In \`backupIpRanges\`, write ${address}, or the range with its first address.`;
+    const reason = `${text} looks like one address, but admits all of ${formatCidr(range)}. In ${nameArgument("backupIpRanges")}, write ${address}, or the range with its first address.`;
     return [{ property: "backupIpRanges", reason }];
 }

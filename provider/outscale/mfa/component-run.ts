@@ -11,6 +11,7 @@ import { parseClientCertificates, PLAN_TOKEN } from "../plan/plan-inputs";
 import type { PlanSnapshot } from "./access-change";
 import type { Hints } from "./hints";
 import { getAccountEvidence, parseSavedOutputs, type SavedOutputs } from "./saved-outputs";
+import { spellArgument } from "../../shared/text/naming";
 
 /** Each group of fields has one writer. */
 export class ComponentRun {
@@ -85,7 +86,9 @@ async function findRenameFailures(
     if (oldUrn === undefined) return [];
     // The third part of a URN holds the types of the resource's parents.
     const isMoved = urns[0]?.split("::")[2] !== oldUrn.split("::")[2];
-    const alias = isMoved ? JSON.stringify(oldUrn) : `{ name: ${JSON.stringify(parseResourceName(oldUrn))} }`;
+    const alias = isMoved
+        ? JSON.stringify(oldUrn)
+        : `{ ${spellArgument("name")}: ${JSON.stringify(parseResourceName(oldUrn))} }`;
     const reason = [
         isMoved && parseResourceName(oldUrn) === name
             ? `The AccountMfa "${name}" has a different parent than in the last deployment.`

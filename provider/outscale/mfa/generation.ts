@@ -21,6 +21,7 @@ import { getComponentRun, initComponentRun } from "./component-run";
 import { readHints } from "./hints";
 import { findGenerationPem } from "./saved-outputs";
 import { toWarnings, type Message } from "../../shared/access/result";
+import { nameArgument } from "../../shared/text/naming";
 
 interface Recovery {
     /** The certificate of a previous generation whose resource was lost. It stays accepted, but has no private key. */
@@ -99,7 +100,7 @@ function formatReturnWarning(generation: string, hasKeyFile: boolean): Message {
         ? "If its key file still exists, that key and its certificates work again, even if they have leaked."
         : "That generation gets a new key, so its earlier certificates stay refused.";
     return toWarnings([
-        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set \`authority.keepPrevious: false\` until you raise \`generation\`.`,
+        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set ${nameArgument("authority.keepPrevious", "false")} until you raise ${nameArgument("generation")}.`,
     ]);
 }
 
@@ -107,8 +108,8 @@ function lostKeyFailure(generationNumber: number): CheckFailure {
     const reason = [
         `Generation ${generationNumber} of the CA is to be replaced, or its key is no longer in the state.`,
         "A new key would lock out everyone who holds one of its certificates. Nothing was changed.",
-        `  To get a new key:   set \`authority.generation\` to ${generationNumber + 1}, and run \`pulumi up\` without`,
-        "                      `--replace`. Existing certificates work until you set `keepPrevious: false`.",
+        `  To get a new key:   set ${nameArgument("authority.generation")} to ${generationNumber + 1}, and run \`pulumi up\` without`,
+        `                      \`--replace\`. Existing certificates work until you set ${nameArgument("keepPrevious", "false")}.`,
     ].join("\n");
     return { property: "authority", reason };
 }

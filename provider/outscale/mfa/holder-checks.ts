@@ -18,6 +18,7 @@ import { formatLockoutOverride, type Lockout, type RefusedChange } from "../lock
 import { parseHolders, parseIdentities, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 import type { PlanHints } from "./hints";
 import type { SavedOutputs } from "./saved-outputs";
+import { nameArgument } from "../../shared/text/naming";
 
 /** Fails if the default of `onlyClients` would shut out holders of the user's CA whom the program does not know. */
 export function checkUnlistedHolders({
@@ -35,13 +36,13 @@ export function checkUnlistedHolders({
         (Object.keys(oldInputs).length > 0 && stored?.onlyClients !== true);
     if (!admitsAnyName) return [];
     const reason = [
-        "This change might lock out holders of your CA's certificates who are not in `clients`.",
+        `This change might lock out holders of your CA's certificates who are not in ${nameArgument("clients")}.`,
         ...formatField("The reason:", [
-            "the deployed rules admit them, and `onlyClients` is true by default",
+            `the deployed rules admit them, and ${nameArgument("onlyClients")} is true by default`,
         ]),
         ...formatField("To fix it:", [
-            "add every holder to `clients`, and set `onlyClients: true`",
-            "or set `onlyClients: false`, which admits removed clients too",
+            `add every holder to ${nameArgument("clients")}, and set ${nameArgument("onlyClients", "true")}`,
+            `or set ${nameArgument("onlyClients", "false")}, which admits removed clients too`,
         ]),
     ].join("\n");
     return [{ property: "onlyClients", reason }];
@@ -76,15 +77,15 @@ export function checkRemovedHolders(facts: PlanFacts): readonly CheckFailure[] {
     const [fix, override] =
         admitted === listed
             ? [
-                  "take their common names out of `cns` in `rules`, and leave no `cns` empty",
-                  "set `onlyClients: false`",
+                  `take their common names out of ${nameArgument("cns")} in ${nameArgument("rules")}, and leave no ${nameArgument("cns")} empty`,
+                  `set ${nameArgument("onlyClients", "false")}`,
               ]
             : [
-                  "give the client who shares their common name another `commonName`, or certificate",
+                  `give the client who shares their common name another ${nameArgument("commonName")}, or certificate`,
                   formatLockoutOverride(token),
               ];
     const reason = [
-        `This change takes ${names} out of \`clients\`, but a rule would still admit them.`,
+        `This change takes ${names} out of ${nameArgument("clients")}, but a rule would still admit them.`,
         ...formatField("To fix it:", [fix]),
         ...formatField("If you mean it:", [override]),
     ].join("\n");
@@ -154,12 +155,12 @@ function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const isRefusedByCommonName = ({ after }: Lockout) =>
         after.rules.some(({ isNameRefused }) => isNameRefused);
     const authorityArgument = hints.isMade
-        ? "`keepPrevious: true` and one generation at a time"
-        : "the old CA in `authority.certificates`";
-    const nameArgument = isTotal
-        ? "one of today's `clients` beside the new ones"
-        : "`onlyClients: false`, or their old common names in `cns`";
-    const overlapArgument = lockedOut.every(isRefusedByCommonName) ? nameArgument : authorityArgument;
+        ? `${nameArgument("keepPrevious", "true")} and one generation at a time`
+        : `the old CA in ${nameArgument("authority.certificates")}`;
+    const namesRemedy = isTotal
+        ? `one of today's ${nameArgument("clients")} beside the new ones`
+        : `${nameArgument("onlyClients", "false")}, or their old common names in ${nameArgument("cns")}`;
+    const overlapArgument = lockedOut.every(isRefusedByCommonName) ? namesRemedy : authorityArgument;
     const assurance = "Their access has not changed.";
     return { lockouts: lockedOut, previousLockouts: lockedOut, remaining, assurance, overlapArgument };
 }

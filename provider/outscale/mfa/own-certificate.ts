@@ -18,6 +18,7 @@ import { pemSchema } from "../schemas";
 import { EVERYBODY } from "../../shared/access/table";
 import { locatePage } from "../../shared/manual";
 import type { PlanHints } from "./hints";
+import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 /** What Pulumi can present with the key in its settings. */
 export interface OwnCertificates {
@@ -36,8 +37,7 @@ export interface OwnAccess {
     readonly failure?: CheckFailure;
 }
 
-const SET_CERTIFICATE =
-    "set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY (or `outscale:x509CertPath` and `outscale:x509KeyPath`) to the files of a client that a rule admits";
+const SET_CERTIFICATE = `set OSC_X509_CLIENT_CERT and OSC_X509_CLIENT_KEY (or \`${nameSetting("x509CertPath")}\` and \`${nameSetting("x509KeyPath")}\`) to the files of a client that a rule admits`;
 const GUIDE = `See ${locatePage("docs/start/outscale-production.md")}.`;
 
 /** Returns undefined if Pulumi presents a certificate whose key is in the stack. */
@@ -90,7 +90,7 @@ export function checkOwnAccess(
     if (probe !== undefined && probe === configured) return { probe };
     const problem = describeProblem(configured, now);
     if (probe !== undefined || mayBeRenewed) {
-        const text = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output \`certificates\`.`;
+        const text = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output ${nameArgument("certificates")}.`;
         return { ...(probe && { probe }), warning: { text } };
     }
     // The change that closes the account is checked in its turn.
@@ -99,15 +99,15 @@ export function checkOwnAccess(
     if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {
             warning: {
-                text: `${problem} Once the account requires certificates, Pulumi only works where another rule admits it, such as from \`backupIpRanges\`. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set \`keepDefaultRule: true\` until you have these files. ${GUIDE}`,
+                text: `${problem} Once the account requires certificates, Pulumi only works where another rule admits it, such as from ${nameArgument("backupIpRanges")}. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set ${nameArgument("keepDefaultRule", "true")} until you have these files. ${GUIDE}`,
             },
         };
     }
     const reason = [
         `This change would lock out Pulumi itself. ${problem} The account was not changed.`,
         `  To fix it:          ${SET_CERTIFICATE}`,
-        "  On a new stack:     deploy with `keepDefaultRule: true` first, to have that certificate issued",
-        "  Or:                 add a client without `csrPem`, whose key is then kept in the state",
+        `  On a new stack:     deploy with ${nameArgument("keepDefaultRule", "true")} first, to have that certificate issued`,
+        `  Or:                 add a client without ${nameArgument("csrPem")}, whose key is then kept in the state`,
         GUIDE,
     ].join("\n");
     return { failure: { property: "clients", reason } };
@@ -120,7 +120,7 @@ function describeProblem(configured: ClientCertificate | undefined, now: Date): 
     const { notAfter } = readValidityPeriod(configured.certificatePem);
     return notAfter < now
         ? `${subject} expired on ${notAfter.toISOString().slice(0, 10)}.`
-        : `No rule in \`rules\` admits ${subject}.`;
+        : `No rule in ${nameArgument("rules")} admits ${subject}.`;
 }
 
 const onlyFormerKeysSchema = z.object({

@@ -38,6 +38,7 @@ import {
 } from "./plan-state";
 import { checkProgram, runChecks } from "./plan-checks";
 import { gatherFacts, parseDeclaredPlan, type PlanFacts } from "./plan-facts";
+import { nameArgument } from "../../shared/text/naming";
 
 export const accountMfaPlan: ResourceType<AccountMfaPlanInputs, AccountMfaPlanState, OutscaleApi> = {
     ...apiAccessPlan,
@@ -145,7 +146,7 @@ async function checkPlan(
 function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: ApiContext): readonly Message[] {
     const { checked, oldInputs, ownAccess } = facts;
     const { confirmedLockouts } = getRunState(context);
-    const text = `${CONFIRMED_LOCKOUT}: ${joinNamesTruncated(confirmedLockouts, MAX_NAMES)}, until they use their new certificates. Remove \`allowLockout\` after this deployment.`;
+    const text = `${CONFIRMED_LOCKOUT}: ${joinNamesTruncated(confirmedLockouts, MAX_NAMES)}, until they use their new certificates. Remove ${nameArgument("allowLockout")} after this deployment.`;
     const notes = context.declared.isDeployment
         ? [formatAdditions(facts, ruleIds)]
         : [

@@ -13,11 +13,12 @@ import { recordedRuleSchema, toApiRule, toRecordedRule } from "../rule/recorded-
 import { findRetirements } from "../rule/retired-api-access-rule";
 import { plannedKeySchema, type SessionHints } from "./hints";
 import { toWarnings } from "../../shared/access/result";
+import { quoteArgument } from "../../shared/text/naming";
 
 const REMEDIES = {
-    keys: "Set an expiration date below the maximum, or remove the key: put its id in `expire` or `remove` of `trustedSession`. For a key that the program declares, first try a shorter `lifetime` or `expirationDate`. A key that you take out of the program needs `remove` too.",
-    ownKey: "Give that key more than 7 days in `trustedSession.expire`, or deploy with another key of the root user.",
-    rules: "Delete each such rule, or add a CA to it, before you set `trustedSession`. If the program manages it, deploy that change first.",
+    keys: `Set an expiration date below the maximum, or remove the key: put its id in ${quoteArgument("expire")} or ${quoteArgument("remove")} of ${quoteArgument("trustedSession")}. For a key that the program declares, first try a shorter ${quoteArgument("lifetime")} or ${quoteArgument("expirationDate")}. A key that you take out of the program needs ${quoteArgument("remove")} too.`,
+    ownKey: `Give that key more than 7 days in ${quoteArgument("trustedSession.expire")}, or deploy with another key of the root user.`,
+    rules: `Delete each such rule, or add a CA to it, before you set ${quoteArgument("trustedSession")}. If the program manages it, deploy that change first.`,
 };
 
 /** Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone. */

@@ -29,6 +29,7 @@ import {
     type Authorities,
     type ComparedRule,
 } from "./planned-rules";
+import { nameArgument } from "../../shared/text/naming";
 
 const schema = z.object({
     name: z.string().min(1).optional(),
@@ -259,7 +260,7 @@ export function formatEmptyProtectNote(plan: CheckedPlan, oldInputs: unknown): s
     const isNew = Object.keys(oldInputs ?? {}).length === 0;
     const isProtectEmpty = Array.isArray(plan.protect) && plan.protect.length === 0;
     if (!isNew || !isProtectEmpty || asArray(plan.closes).length === 0) return undefined;
-    return "`protect` is empty: `pulumi up` will refuse to restrict an account that is open to everybody.";
+    return `${nameArgument("protect")} is empty: \`pulumi up\` will refuse to restrict an account that is open to everybody.`;
 }
 
 export function asArray(value: unknown): readonly unknown[] {

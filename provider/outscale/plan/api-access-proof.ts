@@ -44,9 +44,9 @@ import { isSameSet } from "../rule/rule-equality";
 import { storedCertificates } from "../stored-certificates";
 import { clientCertificateSchema, protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
 import { readValidityPeriod } from "../../pki/x509/chain";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
-const UNMANAGED_RULES_TITLE =
-    "The account has rules that this program does not manage. Delete them, or list them in `knownRules`:";
+const UNMANAGED_RULES_TITLE = `The account has rules that this program does not manage. Delete them, or list them in ${quoteArgument("knownRules")}:`;
 
 const DIFF_KEYS = ["rules", "probe", "protect", "protectPrevious", "clientCertificates", "restores"] as const;
 
@@ -292,7 +292,7 @@ export async function proveAccess(
 function notAdmittedError(lockout: Lockout, declared: readonly AccessRule[]): PortcullisError {
     return new PortcullisError({
         code: "ProofFailed",
-        problem: `The declared rules do not admit everyone in \`protect\`: ${describeLockout(lockout)} Declared rules on the account: ${declared.map(describeRule).join("; ") || "none"}.`,
+        problem: `The declared rules do not admit everyone in ${nameArgument("protect")}: ${describeLockout(lockout)} Declared rules on the account: ${declared.map(describeRule).join("; ") || "none"}.`,
         remedy: `Correct the rule, the CA or the certificate, then run again. ${ASSURANCE}`,
     });
 }

@@ -37,6 +37,7 @@ import {
     type BlockingKey,
     type Policy,
 } from "./trusted-session";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 const schema = z.object({
     maxAccessKeyExpiration: maxExpirationSchema,
@@ -256,7 +257,7 @@ async function findCertificateProblem(
         return "There is no client certificate to call with.";
     }
     if ((await probeAccess(api.withOnlyCertificate(probe), { sleep })) === undefined) return undefined;
-    return "A call with the client certificate (`probe`) was refused by the access rules.";
+    return `A call with the client certificate (${nameArgument("probe")}) was refused by the access rules.`;
 }
 
 function describeChange(desired: Policy, current: Policy): string {
@@ -264,10 +265,8 @@ function describeChange(desired: Policy, current: Policy): string {
     return `limit the lifetime of access keys to ${desired.maxAccessKeyExpirationSeconds} seconds`;
 }
 
-const PROVIDER_KEY_REMEDY =
-    "For the provider's own key: extend it with a duration in `expire` of `KeyAudit`, or configure another key of the root user.";
-const CERTIFICATE_REMEDY =
-    "For the certificate: set `probe` to one that a rule admits, or configure one for the provider.";
+const PROVIDER_KEY_REMEDY = `For the provider's own key: extend it with a duration in ${quoteArgument("expire")} of \`KeyAudit\`, or configure another key of the root user.`;
+const CERTIFICATE_REMEDY = `For the certificate: set ${quoteArgument("probe")} to one that a rule admits, or configure one for the provider.`;
 const KEY_REMEDY =
     "Set an expiration date below the maximum, or remove the key. `KeyAudit` can do either, by the key's id.";
 const RULE_REMEDY = "Retire the rule, or add a CA to it, in an earlier deployment.";

@@ -28,6 +28,7 @@ import { sdkProfileSchema } from "./inputs";
 import { EMPTY_PROFILE_FILE, locateProfile, getExistingProfile } from "./json-editing";
 import { readStackSettings, loadAccountLocation } from "../settings";
 import { toWarnings } from "../../shared/access/result";
+import { nameArgument } from "../../shared/text/naming";
 
 export interface SdkProfileInputs extends ProfileContent {
     readonly profile: string;
@@ -70,7 +71,7 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
     check: (inputs) =>
         checkInputs(sdkProfileSchema, inputs, ({ clientCertificate, clientCertificateFile }) => {
             if (clientCertificate === undefined || clientCertificateFile === undefined) return [];
-            const reason = "Cannot be combined with `clientCertificate`. Remove one of them.";
+            const reason = `Cannot be combined with ${nameArgument("clientCertificate")}. Remove one of them.`;
             return [{ property: "clientCertificateFile", reason }];
         }),
 
@@ -255,6 +256,6 @@ async function refuseHidingLegacyFile({ path, exists }: FileLocation): Promise<v
     if (!legacyFileExists) return;
     throw fileNotWrittenError(
         `${path} does not exist yet, and creating it would hide ${legacyPath} from osc-cli, which only reads the first of the two that exists`,
-        "Use the older file (`path`: ~/.osc_sdk/config.json), or move it to the new location first.",
+        `Use the older file (${nameArgument("path")}: ~/.osc_sdk/config.json), or move it to the new location first.`,
     );
 }

@@ -14,6 +14,7 @@ import {
     type RuleCriteria,
 } from "./rule-criteria";
 import type { ApiRule } from "../lockout/account-access";
+import { nameArgument } from "../../shared/text/naming";
 
 /** Throws if the declared criteria would widen the rule that is being adopted. Pulumi's diff cannot show that. */
 export function assertNotWidened(live: ApiRule, declared: RuleCriteria): void {
@@ -29,7 +30,7 @@ export function assertNotWidened(live: ApiRule, declared: RuleCriteria): void {
             `${formatCriterionNames(widened)}. Now: ${formatRule(id, toCriteria(live))}; declared: ${formatRule(id, declared)}.`,
         remedy:
             `Declare it as it is now (${widened.map((criterion) => formatArgument(criterion, toCriteria(live))).join(", ")}), or ` +
-            "set `widen: true` to let it admit more. Nothing has been changed.",
+            `set ${nameArgument("widen", "true")} to let it admit more. Nothing has been changed.`,
     });
 }
 
@@ -55,7 +56,7 @@ export function assertNoUnseenWidening(live: ApiRule, stored: RuleCriteria, decl
 }
 
 function formatCriterionNames(criteria: readonly Criterion[]): string {
-    return criteria.map((criterion) => `\`${criterion}\``).join(" and ");
+    return criteria.map((criterion) => nameArgument(criterion)).join(" and ");
 }
 
 function formatRule(id: string, { caIds, cns, ipRanges }: RuleCriteria): string {
@@ -63,7 +64,7 @@ function formatRule(id: string, { caIds, cns, ipRanges }: RuleCriteria): string 
 }
 
 function formatArgument(criterion: Criterion, live: RuleCriteria): string {
-    return `\`${criterion}: ${JSON.stringify(live[criterion])}\``;
+    return nameArgument(criterion, JSON.stringify(live[criterion]));
 }
 
 /** Returns a warning if an adoption changes whom the rule admits. It quotes no declared value, which may be secret. */
@@ -80,14 +81,14 @@ export function reviewAdoption(
     const declared = { caIds: read("caIds"), cns: read("cns"), ipRanges: read("ipRanges") };
     const widened = findWidenedCriteria(found, declared);
     if (planned.widen === false && widened.length > 0)
-        return `\`pulumi up\` will refuse to adopt the access rule ${live.ApiAccessRuleId}: it would admit more than it does now, because of ${formatCriterionNames(widened)}. Declare it as it is, or set \`widen: true\`.`;
+        return `\`pulumi up\` will refuse to adopt the access rule ${live.ApiAccessRuleId}: it would admit more than it does now, because of ${formatCriterionNames(widened)}. Declare it as it is, or set ${nameArgument("widen", "true")}.`;
     const listDropped = (criterion: Criterion): string =>
         found[criterion].filter((value) => !declared[criterion].includes(value)).join(", ") || "any";
     const changes = [
         ...findNarrowedCriteria(found, declared).map(
-            (each) => `narrows \`${each}\` from ${listDropped(each)}`,
+            (each) => `narrows ${nameArgument(each)} from ${listDropped(each)}`,
         ),
-        ...widened.map((each) => `widens \`${each}\``),
+        ...widened.map((each) => `widens ${nameArgument(each)}`),
     ];
     if (changes.length === 0) return undefined;
     return `Adopting the access rule ${live.ApiAccessRuleId} ${changes.join(", and ")}. \`pulumi destroy\` restores the rule.`;

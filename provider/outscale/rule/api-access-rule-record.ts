@@ -24,6 +24,7 @@ import { findRetiredRules, listRunCertificates } from "../run-state";
 import { protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
 import type { ApiRule } from "../lockout/account-access";
 import type { OutscaleApi } from "../api/client";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 const { clientCertificates, plan } = protectionOrPlanFields;
 const schema = searchCriteriaSchema.extend({
@@ -95,7 +96,7 @@ function findMatchingRule(rules: readonly ApiRule[], inputs: RecordInputs): Reco
         throw new PortcullisError({
             code: "AmbiguousMatch",
             problem: `The criteria match several access rules: ${matches.map((rule) => `${rule.ApiAccessRuleId} "${rule.Description}"`).join(", ")}.`,
-            remedy: "Set `ruleId` to the one you mean, or with AccountMfa `defaultRule: { ruleId }`.",
+            remedy: `Set ${nameArgument("ruleId")} to the one you mean, or with AccountMfa ${nameArgument("defaultRule", `{ ${spellArgument("ruleId")} }`)}.`,
         });
     }
     return first && toRecordedRule(first);

@@ -41,6 +41,7 @@ import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
 import { assertNotWidened, assertNoUnseenWidening, reviewAdoption } from "./adopted-rule-widening";
 import { toWarnings } from "../../shared/access/result";
+import { nameArgument } from "../../shared/text/naming";
 
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
@@ -232,10 +233,15 @@ function findInvalidCombinations(inputs: PlannedInputs<ApiAccessRuleInputs>): Ch
     const isEmpty = (list: unknown): boolean => Array.isArray(list) && list.length === 0;
     const hasEntries = (list: unknown): boolean => list !== UNKNOWN && !isEmpty(list);
     if (hasEntries(inputs.cns) && isEmpty(inputs.caIds)) {
-        return [{ property: "cns", reason: "Common names require a CA. Set `caIds` too." }];
+        return [{ property: "cns", reason: `Common names require a CA. Set ${nameArgument("caIds")} too.` }];
     }
     if (isEmpty(inputs.caIds) && isEmpty(inputs.ipRanges)) {
-        return [{ property: "caIds", reason: "A rule needs at least one of `caIds` and `ipRanges`." }];
+        return [
+            {
+                property: "caIds",
+                reason: `A rule needs at least one of ${nameArgument("caIds")} and ${nameArgument("ipRanges")}.`,
+            },
+        ];
     }
     return [];
 }
@@ -249,6 +255,6 @@ function findReusableRule(inputs: ApiAccessRuleInputs, existing: readonly ApiRul
         isIdentical: (rule) => isSameApiRule(rule, inputs),
         isAdoptable: (rule) => hasSameCriteria(toCriteria(rule), inputs),
         phrases: { kind: "a rule", alike: "these criteria", missing: "such access rule" },
-        remedy: "Correct `adoptId`, or leave it out to create a rule.",
+        remedy: `Correct ${nameArgument("adoptId")}, or leave it out to create a rule.`,
     });
 }

@@ -32,6 +32,7 @@ import { READ_CACHE_MS } from "../read-cache";
 import { isSameApiRule, isSameRule } from "./rule-criteria";
 import type { ProtectedIdentity } from "../lockout/protection";
 import { protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
+import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 const schema = z.object({
     record: recordedRuleSchema.optional(),
@@ -255,15 +256,15 @@ function assertSafeToRetire(
         });
     if (protect.length === 0) {
         throw lockoutError(
-            "`protect` is empty, so nobody is sure to keep access.",
-            "Add at least one identity to `protect`.",
+            `${nameArgument("protect")} is empty, so nobody is sure to keep access.`,
+            `Add at least one identity to ${nameArgument("protect")}.`,
         );
     }
     const remaining = rules.filter((rule) => rule.ApiAccessRuleId !== retiring.ApiAccessRuleId);
     if (!client.hasCertificate && remaining.every((rule) => rule.CaIds.length > 0)) {
         throw lockoutError(
             "every remaining rule requires a client certificate, and the provider has none.",
-            "Configure one for the provider (`outscale:x509CertPath`, `outscale:x509KeyPath`), or add a backup address to deploy from.",
+            `Configure one for the provider (\`${nameSetting("x509CertPath")}\`, \`${nameSetting("x509KeyPath")}\`), or add a backup address to deploy from.`,
         );
     }
 }

@@ -2,6 +2,7 @@
 import { PortcullisError } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import type { ProfileMarks } from "./profiles";
+import { nameSetting } from "../../shared/text/naming";
 
 /** Several profiles claim to be the default, and nothing shows which account is meant. */
 export class AmbiguousProfile extends PortcullisError {
@@ -22,7 +23,7 @@ export class AmbiguousProfile extends PortcullisError {
             code: "InvalidConfiguration",
             property: "profile",
             problem: `It is not clear which OUTSCALE account is meant: ${conflict}.`,
-            remedy: `Name the profile, for example with \`pulumi config set outscale:profile ${example}\`, or with \`profile\` of an explicit provider.`,
+            remedy: `Name the profile, for example with \`pulumi config set ${nameSetting("profile")} ${example}\`, or with \`profile\` of an explicit provider.`,
         });
         this.example = example;
     }

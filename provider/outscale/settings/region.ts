@@ -1,6 +1,7 @@
 /** Detects mistyped OUTSCALE region names, and suggests the intended region. */
 import { buildDefaultEndpoint } from "./endpoint";
 import type { AccountLocation } from "./settings";
+import { nameSetting } from "../../shared/text/naming";
 
 /** Source: OUTSCALE user guide, regions and endpoints. */
 const KNOWN_REGIONS = ["eu-west-2", "us-east-2", "us-west-1", "ap-northeast-1", "cloudgouv-eu-west-1"];
@@ -20,9 +21,9 @@ export function describeRegionInUse(location: AccountLocation): string {
     return findRegionProblem(location) ?? `The region is "${value}" (from ${formatSettingName(name)}).`;
 }
 
-/** Adds the `outscale:` prefix to a Pulumi config key. Other names, such as a variable's, stay as they are. */
+/** Adds the namespace to a Pulumi config key. Other names, such as a variable's, stay as they are. */
 function formatSettingName(name: string): string {
-    return name === "region" || name === "endpoint" ? `outscale:${name}` : name;
+    return name === "region" || name === "endpoint" ? nameSetting(name) : name;
 }
 
 function suggestRegion(region: string): string {

@@ -27,6 +27,7 @@ import {
 } from "../certificates/admission";
 import { listEarlierExpiries } from "../certificates/expiries";
 import { concealName, readStoredList } from "../certificates/stored-list";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 export interface StoredAuthority extends NamedAuthority {
     readonly fingerprint: string;
@@ -52,7 +53,7 @@ const caSchema = z.object({ caId: z.string(), caPem: z.string() });
 const AUTHORITY_RENEWAL =
     "Have the CA's owner renew it, put the new certificate into the program, and run `pulumi up`.";
 const UPLOAD_RENEWAL = "Run `pulumi up`, which uploads the renewed certificate.";
-const HOLDER_RENEWAL = "Have its issuer renew it, replace its `certificatePem`, and run `pulumi up`.";
+const HOLDER_RENEWAL = `Have its issuer renew it, replace its ${quoteArgument("certificatePem")}, and run \`pulumi up\`.`;
 
 /** Stands for the rules that could not be read, and for those of an account outside the stack. */
 export const UNKNOWN_RULE: CertificateRule = { issuers: [undefined], cns: [], ipRanges: [] };
@@ -105,7 +106,7 @@ export function readCertificates(
         }));
     const kind = issued.authorities.some((item) => item.owner.id === owner.id) ? "made" : "given";
     const earlier = listEarlierExpiries(limitToAuthorities(list, [...authorities.values()]), {
-        source: "the output `certificates`",
+        source: `the output ${nameArgument("certificates")}`,
         unfinished: known.unfinished,
         describeEnding: planEndings(list, rules, owner.type === "AccountMfa" ? kind : "plain"),
         findRefusalTime: ({ serialNumber }) => known.refusedSince[serialNumber],

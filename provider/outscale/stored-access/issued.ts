@@ -11,6 +11,7 @@ import { tryParseCertificate } from "../../pki/x509/parsed-certificate";
 import { markRefused, planEndings } from "../certificates/admission";
 import { listEarlierExpiries } from "../certificates/expiries";
 import { formatRecovery, readClientHistory, UNKNOWN_RULE, type AccountCertificates } from "./certificates";
+import { nameArgument } from "../../shared/text/naming";
 
 /** @param accounts by the ids of their owners */
 export function listIssuedExpiries(
@@ -40,7 +41,7 @@ export function listIssuedExpiries(
         const accepting = findAccounts(history.at(-1)?.issuer);
         const rules = accepting.length === 0 ? [UNKNOWN_RULE] : accepting.flatMap((account) => account.rules);
         const expiries = listEarlierExpiries(markRefused(history, rules), {
-            source: "the output `certificatePem`, with `privateKeyPem` if there is one",
+            source: `the output ${nameArgument("certificatePem")}, with ${nameArgument("privateKeyPem")} if there is one`,
             describeEnding: planEndings(history, rules, "plain"),
             // Plain rules do not record when they changed, so this is the earliest time that it can have been.
             findRefusalTime: () => tryParseCertificate(client.state.certificatePem)?.notBefore.toISOString(),

@@ -12,6 +12,7 @@ import {
     isKeyConfirmed,
 } from "../access-key/handover";
 import { locatePage } from "../../shared/manual";
+import { nameArgument } from "../../shared/text/naming";
 
 const optionalText = z.string().optional().catch(undefined);
 const keySchema = z.object({
@@ -89,7 +90,7 @@ function listCurrentKey(name: string, key: StoredKey): readonly Expiry[] {
 function describeSteps({ lifetime, rotateBefore }: StoredKey): Pick<Expiry, "renewal" | "afterExpiry"> {
     const rotateBeforeMs = tryParseDuration(rotateBefore ?? "");
     if (rotateBeforeMs === undefined) {
-        const renewal = `${lifetime === undefined ? "Set a later `expirationDate`" : "Raise its `lifetime`"}, and run \`pulumi up\`.`;
+        const renewal = `${lifetime === undefined ? `Set a later ${nameArgument("expirationDate")}` : `Raise its ${nameArgument("lifetime")}`}, and run \`pulumi up\`.`;
         return {
             renewal,
             afterExpiry: `${renewal} Every copy of the key then works again. To avoid that, declare a key under another name instead.`,
@@ -131,9 +132,8 @@ function listDatedKeys({ dates, expire, remove }: z.output<typeof auditSchema>):
             at,
             renewal:
                 tryParseDuration(expire[id] ?? "") === undefined
-                    ? "Set a later date for it in `expire`, and run `pulumi up`."
-                    : "Run `pulumi up` in the last third of its duration in `expire`.",
-            afterExpiry:
-                "Give its holder another key: an expired one is not extended. Move its id from `expire` to `remove`, and run `pulumi up`.",
+                    ? `Set a later date for it in ${nameArgument("expire")}, and run \`pulumi up\`.`
+                    : `Run \`pulumi up\` in the last third of its duration in ${nameArgument("expire")}.`,
+            afterExpiry: `Give its holder another key: an expired one is not extended. Move its id from ${nameArgument("expire")} to ${nameArgument("remove")}, and run \`pulumi up\`.`,
         }));
 }

@@ -1,7 +1,7 @@
 /** Tracks the certificates that one ClientCertificate has replaced, and announces the hand-over of a new one. */
 import { LINE_WIDTH } from "../../shared/access/table";
 import { wrapText } from "../../shared/text/wrap";
-import { nameArgument } from "../../shared/text/naming";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 import { shortenSerial } from "../valid-certificates";
 import {
     applyConfirmations,
@@ -59,7 +59,9 @@ export function describePending(holder: string, commonName = ""): CertificateLis
 
 /** Announces the last certificate of a history. */
 export function formatIssueNotice(who: string, history: CertificateList, hasKey: boolean, now: Date): string {
-    const outputs = hasKey ? "outputs `certificatePem` and `privateKeyPem`" : "output `certificatePem`";
+    const outputs = hasKey
+        ? `outputs ${quoteArgument("certificatePem")} and ${quoteArgument("privateKeyPem")}`
+        : `output ${quoteArgument("certificatePem")}`;
     const start = `This update issues a certificate for ${who}. Give its holder the ${outputs}`;
     const earlier = findDeadline(history, now);
     if (earlier === undefined) return wrapText(`${start}.`, LINE_WIDTH).join("\n");

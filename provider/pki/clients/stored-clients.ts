@@ -7,6 +7,7 @@ import {
     type ParsedResource,
     type StoredResource,
 } from "../../engine/stored-resources";
+import { quoteArgument } from "../../shared/text/naming";
 
 const keyFileSchema = z
     .object({ path: z.string(), passphraseVariable: z.string() })
@@ -87,7 +88,8 @@ export function describeRenewal(
     recovery: string | undefined,
 ): AccessPart {
     const { notAfter, renewBefore, privateKeyFile, authorityKeyFile: file = privateKeyFile } = item.state;
-    const period = renewBefore === undefined ? "within `renewBefore`" : `in the last ${renewBefore}`;
+    const period =
+        renewBefore === undefined ? `within ${quoteArgument("renewBefore")}` : `in the last ${renewBefore}`;
     const needs = file
         ? ` That update needs the CA's key in ${file.path}, and its passphrase in ${file.passphraseVariable}.`
         : "";

@@ -7,7 +7,7 @@ import { formatTime } from "../x509/chain";
 import { formatCertificate, isSelfSigned } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 import { locatePage } from "../../shared/manual";
-import { chooseWording, nameArgument, nameOutput } from "../../shared/text/naming";
+import { chooseWording, nameArgument, nameOutput, quoteArgument } from "../../shared/text/naming";
 import {
     hasSameKey,
     isListed,
@@ -27,7 +27,7 @@ const NODES_DELAY =
 const MIN_GAIN_MS = 90 * 86_400_000;
 
 function formatSigning(tier: Exclude<Tier, "root">, signer: string): string {
-    const output = tier === "issuer" ? nameOutput("request") : `\`requests.${tier}\``;
+    const output = tier === "issuer" ? nameOutput("request") : quoteArgument(`requests.${tier}`);
     return `the output ${output} with ${signer} (\`portcullis sign csr --tier ${tier}\`)`;
 }
 
@@ -86,7 +86,7 @@ export function formatIssuerRenewal(nextGeneration: number): string {
 }
 
 export function formatHandoverStep(serialNumber: string): string {
-    return `Give the output \`tls\` to every server that presents it. Then add "${shortenSerial(serialNumber)}" to ${nameArgument("inUse")}, and run \`pulumi up\`.`;
+    return `Give the output ${quoteArgument("tls")} to every server that presents it. Then add "${shortenSerial(serialNumber)}" to ${nameArgument("inUse")}, and run \`pulumi up\`.`;
 }
 
 export function formatRootHandoverStep(fingerprint: string): string {

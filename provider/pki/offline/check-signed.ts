@@ -15,6 +15,7 @@ import { isInSubtree, readNameConstraints } from "./name-constraints";
 import { TIERS, type Tier } from "./tiers";
 import { describeFault, findDateFault } from "../chains/validate";
 import { quoteNames } from "./general-names";
+import { spellArgument } from "../../shared/text/naming";
 
 /** A certificate to check, and its requirements. */
 export interface ExpectedCertificate {
@@ -205,7 +206,7 @@ function findDomainProblems(entry: ParsedEntry): readonly Finding[] {
     if (tier === "server" || allowedDomains === undefined) return [];
     const constraints = readNameConstraints(certificate);
     const permitted = constraints?.permittedDns;
-    const remedy = `${reissueRemedy(tier)} If your CA cannot set these constraints, leave permittedDnsDomains out.`;
+    const remedy = `${reissueRemedy(tier)} If your CA cannot set these constraints, leave ${spellArgument("permittedDnsDomains")} out.`;
     if (constraints === undefined || permitted === undefined) {
         return [
             { problem: `The CA is not constrained to DNS names in ${allowedDomains.join(", ")}.`, remedy },

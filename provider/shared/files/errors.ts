@@ -1,6 +1,7 @@
 /** Creates the errors about AWS and OUTSCALE config files and their profiles. No error quotes a file's content. */
 import { PortcullisError } from "../errors";
 import { errorCode } from "../error-code";
+import { nameArgument } from "../text/naming";
 
 /** Creates an error whose message adds that nothing has been written. */
 export function fileNotWrittenError(problem: string, remedy: string): PortcullisError {
@@ -19,7 +20,7 @@ export function wrapFileError(path: string, verb: string, error: unknown): unkno
         code: "InvalidConfiguration",
         property: "path",
         problem: `The file ${path} cannot be ${verb} (${errorCode(error)}).`,
-        remedy: "Correct its permissions and those of its directory, or choose another `path`.",
+        remedy: `Correct its permissions and those of its directory, or choose another ${nameArgument("path")}.`,
     });
 }
 
@@ -29,14 +30,14 @@ export function profileExistsError({ path }: { readonly path: string }, profile:
         code: "AmbiguousMatch",
         property: "profile",
         problem: `${path} already has a profile ${JSON.stringify(profile)} that this resource did not write; nothing has been written.`,
-        remedy: "Choose another `profile`, or set `adopt` to take it over until this resource is destroyed.",
+        remedy: `Choose another ${nameArgument("profile")}, or set ${nameArgument("adopt")} to take it over until this resource is destroyed.`,
     });
 }
 
 export function profileChangedError({ path }: { readonly path: string }, profile: string): PortcullisError {
     return fileNotWrittenError(
         `The profile ${JSON.stringify(profile)} in ${path} has changed since it was last read`,
-        "Run `pulumi refresh`, review the changes in `driftedKeys`, and run again to overwrite or remove the profile. " +
+        `Run \`pulumi refresh\`, review the changes in ${nameArgument("driftedKeys")}, and run again to overwrite or remove the profile. ` +
             "To keep the profile, remove the resource from the stack with `pulumi state delete` instead.",
     );
 }

@@ -3,7 +3,8 @@
  * has the arguments of its parts under other names, or as files.
  *
  * Like a locale, the naming applies to everything that a part runs, now or in a callback. So call these functions when
- * a message is built, and never for a constant.
+ * a message is built, and never for a constant. The language holds for the whole process, so a constant may use
+ * `spellArgument`, `quoteArgument` and `nameSetting`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 
@@ -27,8 +28,8 @@ export interface Naming {
     readonly sources?: readonly (readonly [path: string, source: string])[];
 }
 
-/** The arguments that ProductionVault reads from its folder, or takes elsewhere than under the part's key. */
-const MOVED_ARGUMENTS = new Map(
+/** The arguments that ProductionVault reads from its folder. */
+const FILE_ARGUMENTS = new Map(
     Object.entries({
         signed: "the signed chain",
         "signed.root": "root-ca.pem",
@@ -39,13 +40,45 @@ const MOVED_ARGUMENTS = new Map(
         "revocation.lists": "the folder's *.crl files",
         "tls.certificate": "vault.pem",
         "tls.authorities": "trusted-roots.pem",
-        "upgrades.address": "`address`",
         "node.authorityPem": "trusted-roots.pem",
-        "node.dnsNames": "`authority.server.dnsNames`",
-        pgpKeys: "`shareHolders`",
     }),
 );
+/** The arguments that ProductionVault takes elsewhere than under the part's key. */
+const MOVED_ARGUMENTS = new Map([
+    ["upgrades.address", "address"],
+    ["node.dnsNames", "authority.server.dnsNames"],
+    ["pgpKeys", "shareHolders"],
+]);
 const RENAMED_OUTPUTS = { request: "issuerRequest", roots: "caBundle", encryptedShares: "shares" };
+
+interface Language {
+    readonly spell: (path: string) => string;
+    readonly settingsNamespace: string;
+}
+
+/** The language is global, because the plugin loads this module twice: by itself, and in the bundle of sdk/serving.ts. */
+const LANGUAGE = Symbol.for("pulumi-portcullis.language");
+const globals: typeof globalThis & { [LANGUAGE]?: Language } = globalThis;
+
+/** Replaces TypeScript's names with those of the program that the plugin serves. */
+export function setLanguage(language: Language): void {
+    globals[LANGUAGE] = language;
+}
+
+/** Spells an argument's or an output's path as the program's language does, such as `dns_names` in Python. */
+export function spellArgument(path: string): string {
+    return globals[LANGUAGE]?.spell(path) ?? path;
+}
+
+/** Writes a path as code. Unlike `nameArgument`, it never moves the path below the key of a ProductionVault's part. */
+export function quoteArgument(path: string, value?: string): string {
+    return `\`${spellArgument(path)}${value === undefined ? "" : `: ${value}`}\``;
+}
+
+/** Names one of OUTSCALE's settings by its key in the stack's configuration. */
+export function nameSetting(name: string): string {
+    return `${globals[LANGUAGE]?.settingsNamespace ?? "outscale"}:${name}`;
+}
 
 const current = new AsyncLocalStorage<Naming | undefined>();
 
@@ -75,7 +108,8 @@ export function nameComponent(type: string, name: string): string {
 export function nameArgument(path: string, value?: string): string {
     const naming = getNaming();
     const moved = naming && MOVED_ARGUMENTS.get(path);
-    return moved ?? `\`${addPartKey(path, naming)}${value === undefined ? "" : `: ${value}`}\``;
+    if (moved !== undefined) return quoteArgument(moved);
+    return (naming && FILE_ARGUMENTS.get(path)) ?? quoteArgument(addPartKey(path, naming), value);
 }
 
 /** Names what a failure or a row is about, without backticks. A file, or what is no argument of the part, stays as it is. */
@@ -84,11 +118,11 @@ export function nameProperty(path: string): string {
     if (naming?.sources?.some(([, source]) => source === path) === true) return path;
     // A resource adds an item's name to its index.
     const item = path.replace(/(?<=\[\d+\]) ".*"/, "");
-    return new Map(naming?.sources).get(item) ?? addPartKey(path, naming);
+    return new Map(naming?.sources).get(item) ?? spellArgument(addPartKey(path, naming));
 }
 
 export function nameOutput(name: keyof typeof RENAMED_OUTPUTS): string {
-    return `\`${chooseWording(name, RENAMED_OUTPUTS[name])}\``;
+    return quoteArgument(chooseWording(name, RENAMED_OUTPUTS[name]));
 }
 
 function addPartKey(path: string, naming: Naming | undefined): string {

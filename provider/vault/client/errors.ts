@@ -3,7 +3,7 @@ import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { explainFailure, type ClientReason } from "../../shared/https/explain";
 import { TransportFailure, type TransportReason } from "../../shared/https/failure";
 import { locatePage } from "../../shared/manual";
-import { chooseWording } from "../../shared/text/naming";
+import { chooseWording, quoteArgument } from "../../shared/text/naming";
 
 abstract class VaultCallError extends PortcullisError {
     /** The method and path, for example "PUT sys/init". */
@@ -86,7 +86,7 @@ export class VaultUnusableAnswer extends VaultCallError {
             code: "ServiceError",
             call,
             problem: `The answer to ${call} (HTTP ${status}) is not from the Vault API.`,
-            remedy: "Check `address`: it may lead to a proxy or another service.",
+            remedy: `Check ${quoteArgument("address")}: it may lead to a proxy or another service.`,
         });
         this.name = "VaultUnusableAnswer";
     }
@@ -143,8 +143,8 @@ function getUnreachableRemedy(reason: ClientReason): string {
         case "untrustedServer":
             return (
                 chooseWording(
-                    "Set `caCertificatePem` to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from `address`, set `serverName` to the certificate's name.",
-                    "Check that `address` or `serverName` leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.",
+                    `Set ${quoteArgument("caCertificatePem")} to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from ${quoteArgument("address")}, set ${quoteArgument("serverName")} to the certificate's name.`,
+                    `Check that ${quoteArgument("address")} or ${quoteArgument("serverName")} leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.`,
                 ) + " Verification cannot be disabled."
             );
         case "clientCertificateRefused":
@@ -154,6 +154,6 @@ function getUnreachableRemedy(reason: ClientReason): string {
         case "timeout":
         case "refused":
         case "other":
-            return "Check `address`, and that this machine can reach the private network: a tunnel or peering may be down. Then run again.";
+            return `Check ${quoteArgument("address")}, and that this machine can reach the private network: a tunnel or peering may be down. Then run again.`;
     }
 }

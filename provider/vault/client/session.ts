@@ -6,6 +6,7 @@ import { anySchema, type ClientIdentity, type VaultServer } from "./client";
 import { matchAdministrator, getRoleName, type Administrator } from "../initialization/administrators";
 import { reportsInvalidCertificate, VaultRefusal } from "./errors";
 import { findMissingPermissions, REQUIRED_PERMISSIONS, RECORD_MOUNT } from "../initialization/policies";
+import { quoteArgument } from "../../shared/text/naming";
 
 /** A Vault client, with an administrator's token or the root token. */
 export interface Session {
@@ -35,14 +36,14 @@ export function requireCurrentAdministrator(
     if (identity === undefined) {
         throw configurationError(
             "Missing administrator certificate.",
-            "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY (or `portcullis:vaultClientCert` and `portcullis:vaultClientKey` in the stack's configuration) to the files with the certificate and key of one of `administrators`.",
+            `Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY (or \`portcullis:vaultClientCert\` and \`portcullis:vaultClientKey\` in the stack's configuration) to the files with the certificate and key of one of ${quoteArgument("administrators")}.`,
         );
     }
     const match = matchAdministrator(administrators, identity.certificatePem, now);
     if (!("refusal" in match)) return match;
     throw configurationError(
         `The configured certificate (\`portcullis:vaultClientCert\` or VAULT_CLIENT_CERT) cannot sign in as an administrator: ${match.refusal}.`,
-        "Use a certificate declared in `administrators`, or declare this one there.",
+        `Use a certificate declared in ${quoteArgument("administrators")}, or declare this one there.`,
     );
 }
 

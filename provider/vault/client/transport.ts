@@ -3,6 +3,7 @@ import type { Agent } from "node:http";
 import { PortcullisError } from "../../shared/errors";
 import { PlainAgent, SecureAgent } from "../../shared/https/agent";
 import { assertUsableAddress, type VaultAddress } from "./usable-address";
+import { quoteArgument } from "../../shared/text/naming";
 
 /** A client certificate, followed by its intermediates if any, and its private key. */
 export interface ClientIdentity {
@@ -34,7 +35,7 @@ export function createVaultAgent(options: AgentOptions): Agent {
     } catch {
         throw new PortcullisError({
             code: "InvalidInput",
-            problem: "The client certificate, its private key or `caCertificatePem` cannot be used for TLS.",
+            problem: `The client certificate, its private key or ${quoteArgument("caCertificatePem")} cannot be used for TLS.`,
             remedy: "Use PEM, with an unencrypted key that matches the certificate.",
         });
     }

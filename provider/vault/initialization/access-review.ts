@@ -29,6 +29,7 @@ import {
 } from "./administrators";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
+import { quoteArgument } from "../../shared/text/naming";
 
 type Planned = PlannedInputs<VaultInitializationInputs>;
 
@@ -203,7 +204,7 @@ function announceStillAdmitted(
             return [];
         const match = matchAdministrator(administrators, certificatePem, now);
         if ("refusal" in match) return [];
-        const text = `The former certificate of "${name}" can still sign in until ${formatEnd(before)}, through the CA of "${match.name}". To prevent that, remove its common name from \`commonNames\`.`;
+        const text = `The former certificate of "${name}" can still sign in until ${formatEnd(before)}, through the CA of "${match.name}". To prevent that, remove its common name from ${quoteArgument("commonNames")}.`;
         // An entry that comes with this change is meant to take over. An older one may have been forgotten.
         const entry = administrators.find((other) => other.name === match.name);
         return state.administrators.some((other) => isSameJson(other, entry)) ? toWarnings([text]) : text;

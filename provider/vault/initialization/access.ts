@@ -24,7 +24,7 @@ import {
 } from "./administrators";
 import { DEVELOPMENT_RECOVERY } from "./development";
 import { joinNames } from "../../shared/text/join-names";
-import { chooseWording, nameArgument } from "../../shared/text/naming";
+import { chooseWording, nameArgument, quoteArgument } from "../../shared/text/naming";
 import { initializationSchema, withShareDefaults } from "./inputs";
 
 export const ADMINISTRATORS_GATE = "administrators";
@@ -59,7 +59,7 @@ export function describeInitializationAccess(
             .filter((admin) => findSignInProblem(admin) === undefined)
             .flatMap((admin) => listEntries(admin, authorities)),
         protectBy: ["subject"],
-        unknown: isComplete ? [] : ["`administrators`"],
+        unknown: isComplete ? [] : [quoteArgument("administrators")],
         unchecked: listUnchecked(data, administrators),
         fix: `keep today's administrator, add the new certificate or CA under another name (to renew one, ${chooseWording(`<name>${NEXT_SUFFIX}`, `in a file ${NEXT_FILE}`)}), and deploy. Remove the old one in a later deployment, signed in with the new one`,
         ...describeRecovery(chooseShareSource(data, otherState)),
@@ -202,13 +202,13 @@ function describeAdministratorExpiry(
         commonNames === undefined
             ? ""
             : `, and give ${joinNames(commonNames.toSorted())} certificates from it`;
-    const declare = `Add the new ${kind} to \`administrators\` as "${partner}"`;
+    const declare = `Add the new ${kind} to ${quoteArgument("administrators")} as "${partner}"`;
     const save = `Save the new certificate ${NEXT_FILE} (without such a file, declare it as "${partner}")`;
     const canSave = kind === "certificate" && !name.endsWith(NEXT_SUFFIX);
     return {
         ...shared,
         renewal: `${canSave ? chooseWording(declare, save) : declare}${place}, and run \`pulumi up\` while the old one works. Keep the old one until the new one has signed in.`,
-        afterExpiry: `Replace the ${kind} of "${name}" in \`administrators\` with a new one${certify}. Run \`pulumi up\` as an administrator who can still sign in. If there is none, use the recovery shares: see "Nobody can sign in" in ${locatePage("docs/emergency/locked-out.md")}. If the server's certificate has expired too, renew that first.`,
+        afterExpiry: `Replace the ${kind} of "${name}" in ${quoteArgument("administrators")} with a new one${certify}. Run \`pulumi up\` as an administrator who can still sign in. If there is none, use the recovery shares: see "Nobody can sign in" in ${locatePage("docs/emergency/locked-out.md")}. If the server's certificate has expired too, renew that first.`,
     };
 }
 
@@ -218,14 +218,14 @@ function describeNodes(vault: string, value: unknown): Access {
         id: "nodes",
         title: `the nodes' sign-in to ${vault}`,
         entries: [],
-        fix: `keep ${chooseWording("`node`", "the nodes' name and root")}: rolling upgrades need it. To change a name, list both in ${nameArgument("node.dnsNames")} until all nodes have the new certificate. Do the same with two roots in ${nameArgument("node.authorityPem")}`,
+        fix: `keep ${chooseWording(quoteArgument("node"), "the nodes' name and root")}: rolling upgrades need it. To change a name, list both in ${nameArgument("node.dnsNames")} until all nodes have the new certificate. Do the same with two roots in ${nameArgument("node.authorityPem")}`,
         recovery: chooseWording(
-            "An administrator restores `node`, and runs `pulumi up`.",
+            `An administrator restores ${quoteArgument("node")}, and runs \`pulumi up\`.`,
             "An administrator deploys the last good program.",
         ),
     };
     const node = initializationSchema.shape.node.safeParse(value).data;
-    if (node === undefined) return { gates: [{ ...gate, unknown: ["`node`"] }], expiries: [] };
+    if (node === undefined) return { gates: [{ ...gate, unknown: [quoteArgument("node")] }], expiries: [] };
     const authorities = parseBundle(node.authorityPem);
     const entries = authorities.flatMap((authority) =>
         node.dnsNames.map((dnsName): Entry => ({
@@ -239,13 +239,13 @@ function describeNodes(vault: string, value: unknown): Access {
     const expiries = authorities.map((authority, index): Expiry => ({
         what: `the CA ${index === 0 ? "" : `${formatAuthority(authority)} `}with which the nodes sign in to ${vault}`,
         at: authority.notAfter.toISOString(),
-        renewal: `${chooseWording("Set `node.authorityPem` to", "Replace root-ca.pem with")} the renewed root of the nodes' certificate, and run \`pulumi up\`.`,
+        renewal: `${chooseWording(`Set ${quoteArgument("node.authorityPem")} to`, "Replace root-ca.pem with")} the renewed root of the nodes' certificate, and run \`pulumi up\`.`,
         fingerprint: authority.x509.fingerprint256,
         // The output `roots` has the current root first. One that ends before it needs no renewal.
         ...(authority.notAfter < (authorities[0] ?? authority).notAfter && {
             kind: "replaced",
             renewal: chooseWording(
-                "Remove it from `node.authorityPem` once the nodes' certificate chains to another root, and run `pulumi up`. If that argument is the output `roots`, follow the step that `portcullis status` shows for the former root instead.",
+                `Remove it from ${quoteArgument("node.authorityPem")} once the nodes' certificate chains to another root, and run \`pulumi up\`. If that argument is the output ${quoteArgument("roots")}, follow the step that \`portcullis status\` shows for the former root instead.`,
                 "Follow the step that `portcullis status` shows for the former root.",
             ),
         }),

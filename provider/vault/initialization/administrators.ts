@@ -7,7 +7,7 @@ import { pemSchema } from "../../pki/fields";
 import { parseCertificate, type ParsedCertificate, PURPOSE } from "../../pki/x509/parsed-certificate";
 import { joinNames } from "../../shared/text/join-names";
 import { locatePage } from "../../shared/manual";
-import { chooseWording } from "../../shared/text/naming";
+import { chooseWording, quoteArgument } from "../../shared/text/naming";
 import { ADMINISTRATOR_POLICY, TOKEN_SECONDS } from "./policies";
 import { isSameCertificate } from "../../pki/x509/issuance";
 import { validatePath, validateChain, describeFault } from "../../pki/chains/validate";
@@ -36,7 +36,7 @@ function normaliseAuthority(pem: string): string {
     throw invalidInput(
         undefined,
         "Not a CA certificate: its basicConstraints lack CA:TRUE.",
-        "Use the certificate of the issuing CA, or set this certificate in `certificatePem`.",
+        `Use the certificate of the issuing CA, or set this certificate in ${quoteArgument("certificatePem")}.`,
     );
 }
 
@@ -47,7 +47,7 @@ const clientCertificateSchema = pemSchema("client certificate", (pem) => {
         throw invalidInput(
             undefined,
             "This is a CA certificate: everyone with a certificate from it would be an administrator.",
-            "Issue a certificate for this administrator, with basicConstraints CA:FALSE and extendedKeyUsage clientAuth. If this CA issues certificates for administrators, set it in `authorityPem`, with `commonNames`.",
+            `Issue a certificate for this administrator, with basicConstraints CA:FALSE and extendedKeyUsage clientAuth. If this CA issues certificates for administrators, set it in ${quoteArgument("authorityPem")}, with ${quoteArgument("commonNames")}.`,
         );
     }
     if (extendedKeyUsage?.includes(PURPOSE.clientAuth) === true) return normalised;
@@ -74,9 +74,9 @@ export const administratorSchema = z
     .superRefine(({ certificatePem, authorityPem, commonNames }, context) => {
         const message =
             (certificatePem === undefined) === (authorityPem === undefined)
-                ? "Give exactly one of `certificatePem` and `authorityPem`."
+                ? `Give exactly one of ${quoteArgument("certificatePem")} and ${quoteArgument("authorityPem")}.`
                 : (authorityPem === undefined) !== (commonNames === undefined)
-                  ? "`authorityPem` and `commonNames` must be set together: without names, everyone with a certificate from the CA would be an administrator."
+                  ? `${quoteArgument("authorityPem")} and ${quoteArgument("commonNames")} must be set together: without names, everyone with a certificate from the CA would be an administrator.`
                   : undefined;
         if (message !== undefined) context.addIssue({ code: "custom", message });
     });
@@ -125,7 +125,7 @@ export function matchAdministrator(
                 ? `the CA of administrator "${administrator.name}" cannot be used: ${toClause(fault.problem)}`
                 : `in its chain, ${toClause(describeFault(fault))}`;
     }
-    return { refusal: refusal ?? "it matches none of `administrators`" };
+    return { refusal: refusal ?? `it matches none of ${quoteArgument("administrators")}` };
 }
 
 /**
@@ -247,7 +247,7 @@ export function administratorLockoutError(
 /** The administrator `<name>-next` holds the next certificate of `<name>`, and counts as `<name>` in `protect`. */
 export const NEXT_SUFFIX = "-next";
 /** Where a ProductionVault looks for that certificate. */
-export const NEXT_FILE = `beside its \`certificateFile\`, with ${NEXT_SUFFIX} before the extension`;
+export const NEXT_FILE = `beside its ${quoteArgument("certificateFile")}, with ${NEXT_SUFFIX} before the extension`;
 
 /** Returns the step that retires an administrator's credential, or undefined if it has no successor. */
 export function formatHandover(
@@ -268,12 +268,12 @@ export function formatHandover(
     // The plain name stays, because clients such as the Vault provider name its role.
     const edit = isNext
         ? chooseWording(
-              `remove "${name}" from \`administrators\``,
+              `remove "${name}" from ${quoteArgument("administrators")}`,
               `delete the file or the entry that declares "${name}"`,
           )
         : chooseWording(
-              `remove "${name}" from \`administrators\`, rename "${successor.name}" to "${name}"`,
-              `move the file with ${NEXT_SUFFIX} in its name over the \`certificateFile\` of "${name}" (if the program declares "${successor.name}", merge that entry into "${name}")`,
+              `remove "${name}" from ${quoteArgument("administrators")}, rename "${successor.name}" to "${name}"`,
+              `move the file with ${NEXT_SUFFIX} in its name over the ${quoteArgument("certificateFile")} of "${name}" (if the program declares "${successor.name}", merge that entry into "${name}")`,
           );
     return `${delivery}. If Pulumi uses the old certificate, switch it too. Then ${edit}, and run \`pulumi up\`. Until then, the old certificate still works.`;
 }

@@ -6,6 +6,7 @@ import { UNKNOWN, type CheckFailure, type Context, type Planned } from "../../en
 import type { ClientIdentity } from "../client/client";
 import type { VaultAccess } from "../client/connect";
 import { toReadablePem } from "../../pki/x509/file-formats";
+import { quoteArgument } from "../../shared/text/naming";
 
 export const developmentSchema = z.strictObject({
     certificatePem: z.string().transform(toReadablePem),
@@ -24,10 +25,13 @@ export function validateDevelopment(inputs: Inputs): readonly CheckFailure[] {
     if (development === undefined) return [];
     const isSet = (value: unknown): boolean => value !== undefined && value !== UNKNOWN;
     const problems = [
-        isSet(nodes) && nodes !== 1 && "Needs a single node: set `nodes: 1`, or remove `development`.",
-        adopt === true && "Cannot take over an existing cluster: remove either `development` or `adopt`.",
+        isSet(nodes) &&
+            nodes !== 1 &&
+            `Needs a single node: set ${quoteArgument("nodes", "1")}, or remove ${quoteArgument("development")}.`,
+        adopt === true &&
+            `Cannot take over an existing cluster: remove either ${quoteArgument("development")} or ${quoteArgument("adopt")}.`,
         (isSet(inputs.pgpKeys) || isSet(inputs.secretsManager)) &&
-            "A development server discards the recovery shares: remove either `development`, or `pgpKeys` and `secretsManager`.",
+            `A development server discards the recovery shares: remove either ${quoteArgument("development")}, or ${quoteArgument("pgpKeys")} and ${quoteArgument("secretsManager")}.`,
         isKnown<ClientIdentity>(development) &&
             !isKeyPair(development) &&
             "Give an administrator's certificate and its unencrypted private key, both PEM.",

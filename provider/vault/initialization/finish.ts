@@ -3,7 +3,7 @@
  * Progress is saved in the "record", a KV entry in the cluster that names its owner and any root token still to revoke.
  */
 import { PortcullisError } from "../../shared/errors";
-import { nameArgument } from "../../shared/text/naming";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 import {
     findAdministratorsToRemove,
     administratorLockoutError,
@@ -235,8 +235,8 @@ async function assertOwnedOrAdopted(
     throw new PortcullisError({
         code: "AmbiguousMatch",
         property: "adopt",
-        problem: `The cluster at ${inputs.address} is already initialised, ${initialisedBy}. This resource's \`owner\` is "${inputs.owner}". Nothing was changed.`,
-        remedy: `Correct \`address\`, or set ${nameArgument("adopt", "true")} to take the cluster over as it is: its policies, administrators and autopilot settings become those of the program.`,
+        problem: `The cluster at ${inputs.address} is already initialised, ${initialisedBy}. This resource's ${quoteArgument("owner")} is "${inputs.owner}". Nothing was changed.`,
+        remedy: `Correct ${quoteArgument("address")}, or set ${nameArgument("adopt", "true")} to take the cluster over as it is: its policies, administrators and autopilot settings become those of the program.`,
     });
 }
 

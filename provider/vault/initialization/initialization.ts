@@ -47,6 +47,7 @@ import { advanceShares } from "../shares/advance";
 import { refreshShares } from "../shares/observe";
 import { assertSharesCanChange, describeNextStep } from "../shares/preview";
 import { carryShares, needsShareUpdate } from "../shares/share-sets";
+import { quoteArgument } from "../../shared/text/naming";
 
 export type { VaultInitializationInputs, VaultInitializationState };
 
@@ -166,7 +167,7 @@ export const vaultInitialization: ResourceType<
         if (findCurrentAdmin(inputs, context.client, context.now()))
             return advanceShares(id, updated, context);
         context.log?.(
-            "To continue replacing the recovery shares, run `pulumi up` as one of the new `administrators`.",
+            `To continue replacing the recovery shares, run \`pulumi up\` as one of the new ${quoteArgument("administrators")}.`,
         );
         return { ...updated, shareStep: "update" };
     },
@@ -339,6 +340,6 @@ function assertSameAddress(state: VaultInitializationState, address: string): vo
         code: "AmbiguousMatch",
         property: "address",
         problem: `The cluster at ${address} ${relation} the one at ${previousAddress}, whose initialisation was started and is not finished. Nothing was changed.`,
-        remedy: `Set \`address\` back to ${previousAddress} for one more run, which finishes the initialisation. Then change \`address\`. To abandon that cluster and everything that its shares can open, run \`pulumi up --replace\` with this resource's URN: it starts over at ${address}.`,
+        remedy: `Set ${quoteArgument("address")} back to ${previousAddress} for one more run, which finishes the initialisation. Then change ${quoteArgument("address")}. To abandon that cluster and everything that its shares can open, run \`pulumi up --replace\` with this resource's URN: it starts over at ${address}.`,
     });
 }

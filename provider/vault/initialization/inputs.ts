@@ -5,7 +5,7 @@ import { isKnown } from "../../engine/inputs";
 import { PortcullisError } from "../../shared/errors";
 import { pemSchema } from "../../pki/fields";
 import { isRegion } from "../../shared/region";
-import { nameArgument, nameProperty } from "../../shared/text/naming";
+import { nameArgument, nameProperty, quoteArgument, spellArgument } from "../../shared/text/naming";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
 import {
     administratorSchema,
@@ -224,7 +224,7 @@ function validateShares(inputs: Planned): readonly CheckFailure[] {
     if (typeof recoveryThreshold === "number" && recoveryThreshold >= shares)
         failures.push({
             property: "recoveryThreshold",
-            reason: `Must be at most ${shares - 1} with ${shares} shares: otherwise, losing one share makes the remaining shares useless. Lower the threshold, or raise recoveryShares.`,
+            reason: `Must be at most ${shares - 1} with ${shares} shares: otherwise, losing one share makes the remaining shares useless. Lower the threshold, or raise ${spellArgument("recoveryShares")}.`,
         });
     return failures;
 }
@@ -240,11 +240,11 @@ function validateAuditDevices({ auditDevices, product }: Planned): readonly Chec
     const fail = (reason: string): readonly CheckFailure[] => [{ property: "auditDevices", reason }];
     if (product === "openbao" && auditDevices !== undefined && auditDevices !== UNKNOWN)
         return fail(
-            "OpenBao accepts audit devices only in its server configuration. Remove auditDevices, and declare the devices in that configuration.",
+            `OpenBao accepts audit devices only in its server configuration. Remove ${spellArgument("auditDevices")}, and declare the devices in that configuration.`,
         );
     if (product === "vault" && auditDevices === undefined)
         return fail(
-            'Vault writes no audit log by default. Give at least one device, for example { path: "file", type: "file", options: { file_path: "/var/log/vault/audit.log" } }.',
+            `Vault writes no audit log by default. Give at least one device, for example { ${spellArgument("path")}: "file", ${spellArgument("type")}: "file", options: { file_path: "/var/log/vault/audit.log" } }.`,
         );
     return [];
 }
@@ -257,7 +257,7 @@ function validateShareChange(inputs: Planned, lastInputs: unknown): readonly Che
     const isDevelopment = inputs.development !== undefined || previous.development !== undefined;
     if (!isDevelopment && (inputs.pgpKeys !== undefined || previous.pgpKeys !== undefined)) return [];
     const reason = isDevelopment
-        ? "A development server keeps no recovery shares, so they cannot change, and `development` cannot be added or removed. Restore the previous value."
+        ? `A development server keeps no recovery shares, so they cannot change, and ${quoteArgument("development")} cannot be added or removed. Restore the previous value.`
         : `${PGP_KEYS_NEEDED} ${formatPgpKeysRemedy()}`;
     return RECOVERY_INPUTS.filter((property) => {
         const value: unknown = inputs[property];

@@ -3,7 +3,7 @@ import type { SecretsManagerClient } from "@aws-sdk/client-secrets-manager";
 import { PortcullisError } from "../../shared/errors";
 import { awsClientSettings, explainAwsFailure } from "../../shared/https/aws-client";
 import { redactSecrets } from "../../shared/text/redaction";
-import { nameArgument } from "../../shared/text/naming";
+import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 export interface SecretsManagerLocation {
     /** The secrets are `<prefix>-1`, `<prefix>-2` and so on. */
@@ -188,6 +188,6 @@ function nameTakenError(
         code: "AmbiguousMatch",
         property: "secretsManager.prefix",
         problem: `The secret "${name}" ${reason}. The cluster was not initialised.`,
-        remedy: `Use another \`prefix\`. Or, if the old cluster and its snapshots are permanently gone, delete the old secrets with this command, wait a minute, and run again: \`${command}\``,
+        remedy: `Use another ${quoteArgument("prefix")}. Or, if the old cluster and its snapshots are permanently gone, delete the old secrets with this command, wait a minute, and run again: \`${command}\``,
     });
 }

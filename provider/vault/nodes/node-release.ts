@@ -15,7 +15,7 @@ import {
     verifySnapshotAddress,
     type SnapshotSettings,
 } from "./upgrade-snapshot";
-import { nameArgument } from "../../shared/text/naming";
+import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 const schema = z.object({
     cluster: z.string(),
@@ -132,7 +132,9 @@ function buildUpgradeNote(state: NodeReleaseInputs, inputs: PlannedRelease): str
     const versionLines = (["image", "program"] as const).flatMap((property) =>
         state[property] === inputs[property]
             ? []
-            : [`  ${property}: ${state[property]} and ${formatPlannedValue(inputs[property])}`],
+            : [
+                  `  ${spellArgument(property)}: ${state[property]} and ${formatPlannedValue(inputs[property])}`,
+              ],
     );
     const changedSettings = findChangedSettings(state, inputs);
     const isSameRelease = findChangedProperties(state, inputs, RELEASE_KEYS).length === 0;

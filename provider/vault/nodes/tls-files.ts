@@ -17,6 +17,7 @@ import {
 import { listRootWarnings, type CertificateWarning } from "../../pki/chains/trusted-roots";
 import { NODE_SERVER, NODE_SERVICE, NODE_CERTIFICATE, NODE_EXTRAS } from "../../pki/chains/profiles";
 import { exportPublicKeyPem, withNamedCurve } from "../../pki/x509/key-encoding";
+import { spellArgument } from "../../shared/text/naming";
 
 /** The files to validate. They contain no secret, because the private key is represented by its public key. */
 export interface TlsFiles {
@@ -156,7 +157,7 @@ function toFailure(fault: Fault, leaf: ParsedCertificate, { trusted }: Pools): C
 function validateServerName({ x509 }: ParsedCertificate, serverName: string): readonly CheckFailure[] {
     // Go knows no wildcard within a label, and Python turns it off.
     if (x509.checkHost(serverName, { subject: "never", partialWildcards: false }) !== undefined) return [];
-    const reason = `Not valid for ${serverName}, the name that nodes and clients connect to. Issue one with that DNS name, or correct serverName.`;
+    const reason = `Not valid for ${serverName}, the name that nodes and clients connect to. Issue one with that DNS name, or correct ${spellArgument("serverName")}.`;
     return [{ property: "certificate", reason }];
 }
 

@@ -3,7 +3,7 @@ import type { VaultInitializationState } from "../initialization/state";
 import { parsePgpKey, readPgpName } from "../initialization/pgp";
 import { toWarnings, type Message, type Row } from "../../shared/access/result";
 import { locatePage } from "../../shared/manual";
-import { nameArgument, nameOutput } from "../../shared/text/naming";
+import { nameArgument, nameOutput, quoteArgument } from "../../shared/text/naming";
 import type { ShareSet } from "./model";
 import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
 
@@ -58,7 +58,7 @@ export function describeHoldersStep(state: VaultInitializationState): string {
         state.shareStep === "consent"
             ? `The new recovery shares need consent. ${getLiveShares(state).threshold} of today's holders submit their share with \`${command}\`.`
             : `The new recovery shares need verification. ${buildRequest(state).threshold} of the new holders submit their new share with \`${command} -verify\`. From then on, those in ${nameOutput("encryptedShares")} no longer work.`;
-    return `${step} The output \`shareChange\` has what the holders need. When they are done, run \`pulumi up\`. ${SEE_GUIDE}`;
+    return `${step} The output ${quoteArgument("shareChange")} has what the holders need. When they are done, run \`pulumi up\`. ${SEE_GUIDE}`;
 }
 
 /** Says how the last change ended. Returns undefined if there was none. */
@@ -70,7 +70,7 @@ export function describeOutcome(
     if (!isSameDelivery(recorded, live))
         return hasDelivery(live)
             ? "The new recovery shares are live, and the old ones no longer work. Save a snapshot now: restoring an older one brings the old shares back."
-            : "The cluster's recovery shares differ from those that this stack recorded. The recorded ones are now in `formerShares`.";
+            : `The cluster's recovery shares differ from those that this stack recorded. The recorded ones are now in ${quoteArgument("formerShares")}.`;
     if (isCancelled)
         return "The unfinished change of the recovery shares was cancelled. The shares are unchanged.";
     if (!wasStarted) return undefined;

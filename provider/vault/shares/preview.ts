@@ -23,6 +23,7 @@ import {
     needsShareUpdate,
     type ShareInputs,
 } from "./share-sets";
+import { spellArgument } from "../../shared/text/naming";
 
 type Planned = PlannedInputs<VaultInitializationInputs>;
 
@@ -38,7 +39,7 @@ export async function assertSharesCanChange(
     if (state.unfinished !== undefined)
         throw invalidInput(
             property,
-            `${property} differs from what the cluster was initialised with, and that initialisation is unfinished.`,
+            `${spellArgument(property)} differs from what the cluster was initialised with, and that initialisation is unfinished.`,
             "Restore the previous value, and run `pulumi up`. Change it afterwards.",
         );
     if (fulfilsRequest(getLiveShares(state), inputs)) return;

@@ -6,7 +6,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
-import { createRecaser } from "../../../sdk/plugin/recaser";
+import { createSpelling } from "../../../sdk/plugin/spelling";
 import { buildServedSchema, readGeneratedSchema, VERSION } from "../../../sdk/plugin/schema";
 import {
     CLI_MODULE,
@@ -151,7 +151,7 @@ describe("the generated package", function () {
         it("imports, with all its modules, and spells each property as the plugin's errors do", async () => {
             const printed = await project.run(python, join(SUPPORT, "list_properties.py"));
             const spellings = z.record(z.string(), z.string()).parse(JSON.parse(printed));
-            const recaser = createRecaser("python", schema);
+            const spell = createSpelling("python", () => schema);
             const names = [
                 ...Object.values(schema.resources).flatMap(({ inputProperties, properties }) => [
                     inputProperties,
@@ -160,7 +160,7 @@ describe("the generated package", function () {
                 ...Object.values(schema.types).map(({ properties }) => properties),
             ].flatMap((properties) => Object.keys(properties));
             assert.deepEqual(
-                names.map((name) => recaser?.recasePath(name)),
+                names.map(spell),
                 names.map((name) => spellings[name]),
             );
         });

@@ -10,6 +10,7 @@ import type { Certificate } from "../certificates";
 import type { GatewayPlan } from "../plan";
 import { gatewaySchema } from "../secret-moves";
 import { REQUEST_CHECKS } from "./certificate-requests";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 type Deployed = readonly Pick<DeployedChild, "outputs">[];
 
@@ -60,7 +61,7 @@ export function findKeptKeyWarnings(deployed: Deployed, plan: GatewayPlan): read
     const warnings = plan.certificateSettings.flatMap((certificate) => {
         const key = findKeyToKeep(deployed, certificate);
         if (key === undefined) return [];
-        return `Certificates of the ${describeIssuer(certificate.issuer)} keep their ${formatKey(key)} keys, although a Vault role only signs RSA keys by default. Set the issuer's limits.keyType to the role's key_type, which is VaultPki's leafKeyType.`;
+        return `Certificates of the ${describeIssuer(certificate.issuer)} keep their ${formatKey(key)} keys, although a Vault role only signs RSA keys by default. Set the issuer's ${spellArgument("limits.keyType")} to the role's key_type, which is VaultPki's ${spellArgument("leafKeyType")}.`;
     });
     return [...new Set(warnings)];
 }

@@ -20,6 +20,7 @@ import { resolveCommonName, resolveDnsNames, resolveKey } from "../certificates"
 import type { SecretPlan } from "../secrets";
 import { MAX_COMMON_NAME_BYTES } from "./certificate-schema";
 import type { KnownSettings } from "./gateway-schema";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Each part is read on demand, so that an unknown value only delays the checks that need it. */
 export interface CertificateRequest {
@@ -83,14 +84,14 @@ const checkKey: RequestCheck = ({ issuer, readKey, paths }) => {
     }
     const expected = getDefaultKey(issuer).algorithm;
     if (!isKeyTypeAssumed(issuer) || key.algorithm === expected) return undefined;
-    const reason = `The key is ${formatKey(key)}, but the role of the ${describeIssuer(issuer)} may only sign ${expected} keys. Set the issuer's limits.keyType to the role's key_type.`;
+    const reason = `The key is ${formatKey(key)}, but the role of the ${describeIssuer(issuer)} may only sign ${expected} keys. Set the issuer's ${spellArgument("limits.keyType")} to the role's key_type.`;
     return { property: paths.key, reason, isFatal: false, isAssumed: true };
 };
 
 const checkMissingCommonName: RequestCheck = ({ secretName, issuer, readCommonName, paths }) => {
     const isFatal = issuer.limits?.requireCommonName === true;
     if (!(isFatal || needsCommonName(issuer)) || (readCommonName() ?? "") !== "") return undefined;
-    const reason = `The certificate in "${secretName}" would have no common name, which the ${describeIssuer(issuer)} ${isFatal ? "requires" : "probably requires"}. Declare it in \`certificates\`, with a commonName of at most ${MAX_COMMON_NAME_BYTES} bytes in the issuer's domains. If the role has require_cn=false, set limits.requireCommonName: false.`;
+    const reason = `The certificate in "${secretName}" would have no common name, which the ${describeIssuer(issuer)} ${isFatal ? "requires" : "probably requires"}. Declare it in ${nameArgument("certificates")}, with a ${spellArgument("commonName")} of at most ${MAX_COMMON_NAME_BYTES} bytes in the issuer's domains. If the role has require_cn=false, set ${spellArgument("limits.requireCommonName")}: false.`;
     return { property: paths.issuer, reason, isFatal, isAssumed: true };
 };
 
@@ -118,7 +119,7 @@ const checkAssumedBareDomains: RequestCheck = ({ issuer, readDnsNames, readCommo
         (host) => host && checkIssuerAllowsHost(withDefault, host) !== undefined,
     );
     if (name === undefined) return undefined;
-    const reason = `By default, a Vault role does not sign the bare domain "${name}". Set limits.allowBareDomains to the role's allow_bare_domains.`;
+    const reason = `By default, a Vault role does not sign the bare domain "${name}". Set ${spellArgument("limits.allowBareDomains")} to the role's allow_bare_domains.`;
     return { property: paths.issuer, reason, isFatal: false, isAssumed: true };
 };
 

@@ -6,6 +6,7 @@ import { validateCertificateTiming } from "../renewal";
 import { listRequests, REQUEST_CHECKS } from "./certificate-requests";
 import { checkOwnCertificates } from "./own-certificates";
 import type { PlanRule } from "../secrets";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Without `certificates`, a default secret and a referenced one each get a Certificate, so their names must differ. */
 const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse) => {
@@ -17,7 +18,7 @@ const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse
         if (!unnamed.includes(listener)) {
             const other = unnamed.find((each) => [each.name, each.secretName].includes(secretName));
             if (other === undefined) continue;
-            const reason = `The listener "${other.name}" or its default secret has this name too. Use another name, or give that listener certificateRefs as well.`;
+            const reason = `The listener "${other.name}" or its default secret has this name too. Use another name, or give that listener ${spellArgument("certificateRefs")} as well.`;
             refuse(`listeners[${index}].tls.certificateRefs`, reason);
         } else if (isSubdomain(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
             const reason = `The name of the listener's secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
@@ -49,10 +50,10 @@ const checkDeclaredSecrets: PlanRule = ({ certificates }, { listeners }, refuse)
             : `Use one of those in certificates: ${secrets.join(", ")}.`;
     for (const [index, { name, secretName, hasOwnCertificate }] of listeners.entries()) {
         if (hasOwnCertificate || secrets.includes(secretName)) continue;
-        const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ownCertificate.`;
+        const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ${spellArgument("ownCertificate")}.`;
         refuse(`listeners[${index}].tls.certificateRefs`, reason);
     }
-    const unused = "Unused certificate. Add it to a listener's tls.certificateRefs, or remove it.";
+    const unused = `Unused certificate. Add it to a listener's ${spellArgument("tls.certificateRefs")}, or remove it.`;
     // With dnsNames, it can be issued before a listener uses it.
     for (const secret of secrets)
         if (
@@ -72,7 +73,7 @@ const checkCoverage: PlanRule = ({ certificates }, { listeners }, refuse) => {
         // A wildcard listener serves those of its hosts that the certificate lists.
         if (dnsNames.some((name) => certificateCovers(name, hostname) || listenerAccepts(hostname, name)))
             continue;
-        const reason = `None of the dnsNames covers "${hostname}", which the listener "${listener.name}" serves with this certificate ("*" covers exactly one label). Add that name, or remove dnsNames.`;
+        const reason = `None of the ${spellArgument("dnsNames")} covers "${hostname}", which the listener "${listener.name}" serves with this certificate ("*" covers exactly one label). Add that name, or remove ${spellArgument("dnsNames")}.`;
         refuse(`certificates["${listener.secretName}"].dnsNames`, reason);
     }
 };

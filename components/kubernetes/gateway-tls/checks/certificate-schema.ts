@@ -10,6 +10,7 @@ import { isSubdomain } from "../../api/names";
 import { keyBitsRule } from "../../api/private-keys";
 import type { CertificateArgs, CertificateDefaultsArgs, IssuerArgs, IssuerLimitsArgs } from "../args";
 import { hostNamesField } from "./fields";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Source: RFC 5280, appendix A.1, ub-common-name. */
 export const MAX_COMMON_NAME_BYTES = 64;
@@ -46,7 +47,7 @@ export const issuerSchema = schemaFor<IssuerArgs>()
                 if (!/^[A-Z][A-Za-z0-9]*$/.test(kind))
                     refuse("kind", 'Invalid kind. Use a kind of that group, such as "AWSPCAClusterIssuer".');
             } else if (!["ClusterIssuer", "Issuer"].includes(kind)) {
-                const reason = `cert-manager itself has no kind ${JSON.stringify(kind)}. Use "ClusterIssuer" or "Issuer", or set \`group\` to the API group of the kind.`;
+                const reason = `cert-manager itself has no kind ${JSON.stringify(kind)}. Use "ClusterIssuer" or "Issuer", or set ${nameArgument("group")} to the API group of the kind.`;
                 refuse("kind", reason);
             } else if (kind === "ClusterIssuer" && issuer.namespace !== undefined) {
                 refuse("namespace", "A ClusterIssuer has no namespace. Remove it.");
@@ -60,7 +61,7 @@ export const certificateSchema = schemaFor<CertificateArgs>().fields({
     dnsNames: hostNamesField,
     commonName: textField(
         (name) => Buffer.byteLength(name) <= MAX_COMMON_NAME_BYTES,
-        `The common name has more than ${MAX_COMMON_NAME_BYTES} bytes. Remove it: clients only read dnsNames.`,
+        `The common name has more than ${MAX_COMMON_NAME_BYTES} bytes. Remove it: clients only read ${spellArgument("dnsNames")}.`,
     ),
     validity: z.string(),
     renewBefore: z.string(),

@@ -7,6 +7,7 @@ import { findTimingWarnings } from "../renewal";
 import type { SecretPlan } from "../secrets";
 import { listRequests, REQUEST_CHECKS, type CertificateRequest } from "./certificate-requests";
 import type { KnownSettings } from "./gateway-schema";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** The arguments must have passed the schema, which refuses the fatal problems. */
 export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): readonly string[] {
@@ -35,7 +36,10 @@ export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): 
         ];
     });
     return [
-        ...new Set([...problems.map(({ property, reason }) => `${property}: ${reason}`), ...nameWarnings]),
+        ...new Set([
+            ...problems.map(({ property, reason }) => `${spellArgument(property)}: ${reason}`),
+            ...nameWarnings,
+        ]),
     ];
 }
 
@@ -45,13 +49,15 @@ function findCoverageWarnings(
 ): readonly string[] {
     const path = `certificates["${secretName}"]`;
     if (listeners.length === 0)
-        return [`${path}: Unused certificate. Add it to a listener's tls.certificateRefs, or remove it.`];
+        return [
+            `${spellArgument(path)}: Unused certificate. Add it to a listener's ${spellArgument("tls.certificateRefs")}, or remove it.`,
+        ];
     const dnsNames = readDnsNames();
     return listeners
         .filter(({ hostname }) => !dnsNames.some((name) => certificateCovers(name, hostname)))
         .map(
             ({ name, hostname }) =>
-                `${path}.dnsNames: The listener "${name}" accepts all of "${hostname}", but clients reject its certificate for any host that is not listed here. Add the wildcard, or give each host its own listener.`,
+                `${spellArgument(`${path}.dnsNames`)}: The listener "${name}" accepts all of "${hostname}", but clients reject its certificate for any host that is not listed here. Add the wildcard, or give each host its own listener.`,
         );
 }
 
@@ -63,7 +69,7 @@ function findSharingWarnings(
     const ports = listeners.filter(({ protocol }) => protocol === "HTTPS").map(({ port }) => port);
     if (new Set(ports).size === ports.length) return [];
     return [
-        `Listeners share the certificate in "${secretName}", so browsers may send requests for one listener to another, which answers 404 or 421. Declare a certificate for each listener, or set secretPerListener: false to keep sharing one.`,
+        `Listeners share the certificate in "${secretName}", so browsers may send requests for one listener to another, which answers 404 or 421. Declare a certificate for each listener, or set ${spellArgument("secretPerListener")}: false to keep sharing one.`,
     ];
 }
 
@@ -77,6 +83,6 @@ function findRedundantNameWarnings({
     return readDnsNames().flatMap((name, _index, names) => {
         const wildcard = findCoveringWildcard(name, names);
         if (wildcard === undefined) return [];
-        return `certificates["${secretName}"] is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`;
+        return `${spellArgument(`certificates["${secretName}"]`)} is for "${name}" and "${wildcard}", which Let's Encrypt rejects. Remove the first: the wildcard covers it.`;
     });
 }

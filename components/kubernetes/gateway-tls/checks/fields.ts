@@ -16,6 +16,7 @@ import {
     normalizeHostName,
 } from "../../api/names";
 import type { InfrastructureArgs } from "../args";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 export const secretNameField = textField(
     isSubdomain,
@@ -66,7 +67,10 @@ export const allowedNamespacesField = z.custom<string | object>().check(
         if (allowed === "Same" || allowed === "All") return;
         const labels = isObject(allowed) ? allowed.matchLabels : undefined;
         if (!isObject(labels)) {
-            refuse("", 'Use "Same", "All" or an object such as { matchLabels: { team: "shop" } }.');
+            refuse(
+                "",
+                `Use "Same", "All" or an object such as { ${spellArgument("matchLabels")}: { team: "shop" } }.`,
+            );
             return;
         }
         if (Object.keys(labels).length === 0)

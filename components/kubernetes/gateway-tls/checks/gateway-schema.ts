@@ -22,6 +22,7 @@ import {
     secretNameField,
 } from "./fields";
 import { listenersSchema, redirectField, routeSchema } from "./listener-schema";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 export type GatewayTlsSettings = Settings<GatewayTlsArgs, typeof gatewaySchema>;
 /** The settings with all outputs resolved. */
@@ -91,14 +92,14 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
                 if (isGiven(args, "parentGateway") && (ifKnown(args, key) ?? false) !== false)
                     refuse(
                         key,
-                        "With parentGateway, only the owner of that Gateway can set this. Remove it.",
+                        `With ${spellArgument("parentGateway")}, only the owner of that Gateway can set this. Remove it.`,
                     );
         }),
         rule((args, refuse) => {
             const { listeners } = args;
             const port = getRedirectPort(args);
             const count = listeners.length + (port === undefined ? 0 : 1);
-            const tooMany = `There are ${count} listeners, and a Gateway allows at most ${MAX_LISTENERS}, including the one for redirectHttp. Create a second Gateway.`;
+            const tooMany = `There are ${count} listeners, and a Gateway allows at most ${MAX_LISTENERS}, including the one for ${spellArgument("redirectHttp")}. Create a second Gateway.`;
             if (count > MAX_LISTENERS) refuse("listeners", tooMany);
             if (port === undefined) return;
             if (listeners.some((listener) => ifKnown(listener, "name") === REDIRECT_LISTENER))
@@ -112,7 +113,10 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
                     `Another listener already uses port ${port}. Use a separate port for the redirect.`,
                 );
             if (listeners.every(({ protocol }) => protocol === "TLS"))
-                refuse("redirectHttp", "There is no HTTPS listener to redirect to. Remove redirectHttp.");
+                refuse(
+                    "redirectHttp",
+                    `There is no HTTPS listener to redirect to. Remove ${spellArgument("redirectHttp")}.`,
+                );
         }),
         rule(({ listeners, namespace }, refuse) => {
             for (const [index, { tls }] of knownEntries(listeners)) {
@@ -140,6 +144,6 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
         refuseIf(
             (args) => args.secretPerListener === true && isGiven(args, "certificates"),
             "secretPerListener",
-            "Cannot be combined with certificates, where each listener names its secret in tls.certificateRefs. Remove one of them.",
+            `Cannot be combined with certificates, where each listener names its secret in ${spellArgument("tls.certificateRefs")}. Remove one of them.`,
         ),
     );

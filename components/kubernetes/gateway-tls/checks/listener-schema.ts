@@ -19,6 +19,7 @@ import {
     portField,
     secretNameField,
 } from "./fields";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 const certificateRefSchema = schemaFor<CertificateRefArgs>().fields({
     name: secretNameField,
@@ -54,7 +55,7 @@ const tlsSchema = schemaFor<ListenerTlsArgs>()
         refuseIf(
             (tls) => tls.ownCertificate === true && !isGiven(tls, "certificateRefs"),
             "certificateRefs",
-            'Required with ownCertificate. Set it to the secret with your certificate, such as [{ name: "bought" }].',
+            `Required with ${spellArgument("ownCertificate")}. Set it to the secret with your certificate, such as [{ ${spellArgument("name")}: "bought" }].`,
         ),
     );
 
@@ -112,11 +113,11 @@ export const redirectField = z.unknown().check(
                 if ((port ?? undefined) === undefined) continue;
                 const problem = ["port", "httpsPort"].includes(key)
                     ? findPortProblem(port)
-                    : "Unknown argument. Use port or httpsPort.";
+                    : `Unknown argument. Use port or ${spellArgument("httpsPort")}.`;
                 if (problem !== undefined) refuse(key, problem);
             }
         } else if (typeof redirect !== "boolean") {
-            const reason = `Invalid value ${JSON.stringify(redirect)}. Use true, false or { port: 8080 }${formatUnquoteHint(redirect)}.`;
+            const reason = `Invalid value ${JSON.stringify(redirect)}. Use true, false or { ${spellArgument("port")}: 8080 }${formatUnquoteHint(redirect)}.`;
             refuse("", reason);
         }
     }),

@@ -7,6 +7,7 @@ import type { GatewayTlsArgs } from "../args";
 import { getHttpsPort, getRedirectPort } from "../listeners";
 import { DEFAULT_HTTPS_PORT } from "../routes";
 import type { KnownSettings } from "./gateway-schema";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 const PORT_PATH = "spec.rules.0.filters.0.requestRedirect.port";
 
@@ -29,7 +30,7 @@ export function checkRedirectChange(
         .filter(({ value }) => value !== DEFAULT_HTTPS_PORT)
         .map(({ value }) => ({
             property: "redirectHttp.httpsPort",
-            reason: `HTTP is redirected to port ${String(value)}, and would go to port ${DEFAULT_HTTPS_PORT}. Browsers remember a redirect. Set httpsPort to the port that they use for all hosts, even if that is ${DEFAULT_HTTPS_PORT}.`,
+            reason: `HTTP is redirected to port ${String(value)}, and would go to port ${DEFAULT_HTTPS_PORT}. Browsers remember a redirect. Set ${spellArgument("httpsPort")} to the port that they use for all hosts, even if that is ${DEFAULT_HTTPS_PORT}.`,
         }));
 }
 
@@ -38,7 +39,7 @@ export function findRedirectWarnings(args: KnownSettings): readonly string[] {
     const httpsPort = getHttpsPort(args) ?? DEFAULT_HTTPS_PORT;
     if (httpsPort === getRedirectPort(args))
         return [
-            `HTTP is redirected to port ${httpsPort}, where the Gateway listens for plain HTTP. Set redirectHttp.httpsPort to the port that browsers use for HTTPS.`,
+            `HTTP is redirected to port ${httpsPort}, where the Gateway listens for plain HTTP. Set ${spellArgument("redirectHttp.httpsPort")} to the port that browsers use for HTTPS.`,
         ];
     // A Service or a load balancer may forward any port to a listener, which only the user knows.
     if (getHttpsPort(args) !== undefined) return [];
@@ -51,6 +52,6 @@ export function findRedirectWarnings(args: KnownSettings): readonly string[] {
     );
     if (unserved === undefined) return [];
     return [
-        `HTTP is redirected to port ${httpsPort}, but the listener for "${unserved.hostname}" is on port ${unserved.port}. Set redirectHttp.httpsPort to the port that browsers use, even if that is ${httpsPort}.`,
+        `HTTP is redirected to port ${httpsPort}, but the listener for "${unserved.hostname}" is on port ${unserved.port}. Set ${spellArgument("redirectHttp.httpsPort")} to the port that browsers use, even if that is ${httpsPort}.`,
     ];
 }

@@ -5,6 +5,7 @@ import { resolveDnsNames } from "../certificates";
 import { getRedirectName } from "../manifests";
 import { groupRedirects } from "../routes";
 import type { PlanRule } from "../secrets";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 const checkListeners: PlanRule = ({ routes }, { listeners }, refuse) => {
     for (const [key, route] of knownEntries(routes)) {
@@ -18,7 +19,7 @@ const checkListeners: PlanRule = ({ routes }, { listeners }, refuse) => {
             listener.protocol === "TLS" &&
             (route.rules.length !== 1 || route.rules[0]?.pathPrefix !== undefined)
         ) {
-            const reason = `The listener "${listener.name}" is for TLS without HTTP, which has no paths. Use one rule, without pathPrefix.`;
+            const reason = `The listener "${listener.name}" is for TLS without HTTP, which has no paths. Use one rule, without ${spellArgument("pathPrefix")}.`;
             refuse(`routes["${key}"].rules`, reason);
         }
     }
@@ -29,7 +30,7 @@ const checkNamespaces: PlanRule = ({ routes, namespace }, { listeners }, refuse)
         const listener = listeners.find(({ name }) => name === route.listener);
         if (listener?.allowedRoutes !== "Same" || (ifKnown(route, "namespace") ?? namespace) === namespace)
             continue;
-        const reason = `The listener "${listener.name}" only allows routes from the namespace "${namespace}", so this one would not attach. Set allowedRoutes on the listener.`;
+        const reason = `The listener "${listener.name}" only allows routes from the namespace "${namespace}", so this one would not attach. Set ${spellArgument("allowedRoutes")} on the listener.`;
         refuse(`routes["${key}"].namespace`, reason);
     }
 };
@@ -50,7 +51,7 @@ const checkHostNames: PlanRule = ({ routes }, { listeners, declared }, refuse) =
                 const reason = `"${host}" does not match "${hostname}" of the listener "${name}", so it would never be served. Use another listener.`;
                 refuse(`routes["${key}"].hostnames[${index}]`, reason);
             } else if (!hasOwnCertificate && !isCovered(host)) {
-                const reason = `The listener "${name}" accepts "${host}", but its certificate does not cover it: in a certificate, "*" covers exactly one label. Add a separate listener for it${isWildcard(host) ? "" : ", or add it to dnsNames"}.`;
+                const reason = `The listener "${name}" accepts "${host}", but its certificate does not cover it: in a certificate, "*" covers exactly one label. Add a separate listener for it${isWildcard(host) ? "" : `, or add it to ${spellArgument("dnsNames")}`}.`;
                 refuse(`routes["${key}"].hostnames[${index}]`, reason);
             }
         }

@@ -15,6 +15,7 @@ import {
     listTlsListeners,
     type TlsListener,
 } from "../secret-moves";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 const STAGING = getAcmeIssuerName("staging");
 
@@ -88,7 +89,7 @@ function checkReissue(
         ({ secretName }) => `${gateway.metadata.namespace}/${secretName}` === from.secretId,
     );
     if (next === undefined || covers(next.dnsNames, host) || !covers(to.names, host)) return undefined;
-    return `would lose TLS: cert-manager would reissue the secret "${from.secret}" for other names while the Gateway still serves them from it. Keep each listener's name with its host, or give the listener "${from.name}" a new name. With \`certificates\`, instead list the old and the new names in that secret's dnsNames for one update.`;
+    return `would lose TLS: cert-manager would reissue the secret "${from.secret}" for other names while the Gateway still serves them from it. Keep each listener's name with its host, or give the listener "${from.name}" a new name. With ${nameArgument("certificates")}, instead list the old and the new names in that secret's ${spellArgument("dnsNames")} for one update.`;
 }
 
 function checkCertificate({ host, from, to }: Move): string | undefined {
@@ -142,7 +143,7 @@ export function reviewServedHosts(
         const isServed = before.some((old) => old.secretId === secretId && covers(old.names, host));
         if (isServed || !covers(names, host)) return undefined;
         if (issuer === undefined)
-            return `move to the Secret "${secretId}", and lose TLS unless it exists and covers them. Check that first. If this program creates it, add it to the component's \`dependsOn\`.`;
+            return `move to the Secret "${secretId}", and lose TLS unless it exists and covers them. Check that first. If this program creates it, add it to the component's ${nameArgument("dependsOn")}.`;
         const declared = plan.certificateSettings.find(({ secretName }) => secretName === secret);
         const request = {
             secretName: secret,
@@ -150,7 +151,7 @@ export function reviewServedHosts(
             waitForCertificates: declared?.issuer.waitForCertificates,
         };
         if (decideWait(deployed, plan, request).isAnnotated) return undefined;
-        return `move to the secret "${secret}", and have no TLS until cert-manager has issued its certificate. To have an update of a cluster wait, set \`waitForReady: true\`.`;
+        return `move to the secret "${secret}", and have no TLS until cert-manager has issued its certificate. To have an update of a cluster wait, set ${nameArgument("waitForReady", "true")}.`;
     };
     // Such a move needs no change of the program, so a warning would be too little.
     const checkAnnotated = (move: Move): string | undefined => {

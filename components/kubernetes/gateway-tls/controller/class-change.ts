@@ -11,6 +11,7 @@ import { buildGateway } from "../inputs";
 import { findTargetProblems, liveMetadataSchema } from "./conditions";
 import { StatusReader } from "./status-reader";
 import { describeReport } from "./verify";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 /** Extracts the object that decides which controller serves the spec of a Gateway or a ListenerSet. */
 const targetSchema = z.union([
@@ -37,12 +38,12 @@ export async function checkClassChange(context: CertificateContext): Promise<voi
     const move = `The listeners move from the ${last.kind} "${wasSecret ? "[secret]" : last.name}" to the ${next.kind} "${next.name}", and usually get a new address.`;
     if (args.waitForReady === false) {
         warn(
-            `${move} If no controller serves "${next.name}", their hosts go down. To check that first, remove \`waitForReady: false\`.`,
+            `${move} If no controller serves "${next.name}", their hosts go down. To check that first, remove ${nameArgument("waitForReady", "false")}.`,
             component,
         );
         return;
     }
-    const remedy = `Check the name with \`kubectl get ${next.kind.toLowerCase()} -A\`. If this program creates it, add it to the component's \`dependsOn\`. To move without this check, set \`waitForReady: false\`.`;
+    const remedy = `Check the name with \`kubectl get ${next.kind.toLowerCase()} -A\`. If this program creates it, add it to the component's ${nameArgument("dependsOn")}. To move without this check, set ${nameArgument("waitForReady", "false")}.`;
     // If the object is missing, the engine ends the run with an error of its own, so the remedy comes first.
     inform(
         `${move} The update stops before the move if "${next.name}" does not exist or is not accepted. ${remedy}`,

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import { openCluster } from "../../../shared/cluster/existing-objects";
 import { GATEWAY_API } from "../resources";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Returns a text if the cluster has GatewayClasses, but not this one. A later stack may add the class. */
 export async function describeUnknownClass(
@@ -15,5 +16,5 @@ export async function describeUnknownClass(
     const names =
         listing !== undefined && "objects" in listing ? listing.objects.map(({ name }) => name) : [];
     if (names.length === 0 || names.includes(className)) return undefined;
-    return `The cluster has no GatewayClass with its gatewayClassName, only ${joinNamesTruncated(names, 5)}`;
+    return `The cluster has no GatewayClass with its ${spellArgument("gatewayClassName")}, only ${joinNamesTruncated(names, 5)}`;
 }

@@ -15,6 +15,7 @@ import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Proble
 import { isFatal, type WaitPolicy } from "./schedule";
 import { describeUnknownClass } from "./unknown-class";
 import { StatusReader, type ReadTarget } from "./status-reader";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** A declared object that the controller must accept. */
 export interface ControlledObject extends Pick<ReadTarget, "suffix" | "kind" | "inputs"> {
@@ -149,7 +150,7 @@ async function reportProblems(
     const hint =
         policy.isPatient === true || !canWait
             ? ""
-            : " To wait for it, set `waitForReady: true`; to skip the check, `false`.";
+            : ` To wait for it, set ${nameArgument("waitForReady", "true")}; to skip the check, \`false\`.`;
     for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))
         warn(
             `${describeReport(report, "is not verified, and may not serve yet")} The next update checks again.${hint}`,
@@ -162,7 +163,7 @@ async function reportProblems(
             problem: failed
                 .map((report) => describeReport(report, "is in the cluster, but is not ready"))
                 .join("\n"),
-            remedy: "Correct the cause, and run `pulumi up` again. If this program deploys what is missing, add that to the component's `dependsOn`. To deploy without this check, set `waitForReady: false`.",
+            remedy: `Correct the cause, and run \`pulumi up\` again. If this program deploys what is missing, add that to the component's ${nameArgument("dependsOn")}. To deploy without this check, set ${nameArgument("waitForReady", "false")}.`,
         });
     });
 }
@@ -170,8 +171,8 @@ async function reportProblems(
 export function describeReport({ target, problems }: Report, state: string): string {
     const advice =
         target.kind === "Gateway"
-            ? "Check that `kubectl get gatewayclass` lists its gatewayClassName, and that the controller runs."
-            : "Check that its parentGateway exists, and has a controller that supports ListenerSets.";
+            ? `Check that \`kubectl get gatewayclass\` lists its ${spellArgument("gatewayClassName")}, and that the controller runs.`
+            : `Check that its ${spellArgument("parentGateway")} exists, and has a controller that supports ListenerSets.`;
     return [
         `The ${target.kind} "${target.name}" ${state}:`,
         ...problems.map(({ kind, text }) => `  - ${text}.${kind === "unclaimed" ? ` ${advice}` : ""}`),

@@ -5,6 +5,7 @@ import { hasTestingMocks } from "../../../../provider/engine/classes/engine";
 import { parseValidItems } from "../../../../provider/engine/declarations";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import type { AccountSettings } from "../schema";
+import { nameArgument } from "../../../../provider/shared/text/naming";
 
 const ownRuleSchema = z.object({ ruleId: z.string(), isKept: z.literal(false).optional() });
 
@@ -25,7 +26,7 @@ export function describePendingSession(
         const { accessKeyId: adoptId = key.adoptId, since } = findOutputs(`key-${name}`);
         const { lifetime, expirationDate } = key;
         // The user's name is only for the message, and may be that of a user who is still to be created.
-        const userName = typeof key.userName === "object" ? "in `userName`" : key.userName;
+        const userName = typeof key.userName === "object" ? `in ${nameArgument("userName")}` : key.userName;
         return { tag: `accessKeys.${name}`, lifetime, expirationDate, userName, adoptId, since };
     });
     const listed = ["proof", "settled"]

@@ -7,18 +7,18 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { createAwsLoader } from "../../../shared/aws";
 import { policyDocument } from "../../../shared/iam-policies";
 import { listLostStatements } from "../../../../provider/shared/iam-statements";
-import { nameArgument, nameProperty } from "../../../../provider/shared/text/naming";
+import { nameArgument, nameProperty, quoteArgument } from "../../../../provider/shared/text/naming";
 import type { DeployedContext } from "../../../shared/labels";
 import { warn } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
 
 const aws = createAwsLoader(
     "OfflineAuthority",
-    "Or leave `revocation.bucketName` out, and serve the CRLs yourself.",
+    `Or leave ${quoteArgument("revocation.bucketName")} out, and serve the CRLs yourself.`,
 );
 
 const STATEMENT_ID = "ReadLists";
-const OTHER_BUCKET = "Give another `bucketName`, or leave it out and serve the CRLs yourself.";
+const OTHER_BUCKET = `Give another ${quoteArgument("bucketName")}, or leave it out and serve the CRLs yourself.`;
 
 interface BucketPlace {
     readonly bucket: string;
@@ -41,7 +41,7 @@ async function assertPolicyKept(
     const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
     if (found === undefined) {
-        const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another \`bucketName\`.`;
+        const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another ${quoteArgument("bucketName")}.`;
         warn(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
@@ -52,7 +52,7 @@ async function assertPolicyKept(
     throw invalidInput(
         "revocation.adopt",
         `The policy of the bucket ${bucket} would lose ${lost.join("; ")}.`,
-        `Declare ${nameArgument("revocation.vpcEndpointIds")} as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another \`bucketName\`.`,
+        `Declare ${nameArgument("revocation.vpcEndpointIds")} as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another ${quoteArgument("bucketName")}.`,
     );
 }
 

@@ -25,7 +25,12 @@ import {
 } from "../../../../provider/pki/x509/issuance";
 import type { DeclaredTrust } from "./declared-trust";
 import type { DeployedTrust } from "./deployed-trust";
-import { chooseWording, nameArgument, nameOutput } from "../../../../provider/shared/text/naming";
+import {
+    chooseWording,
+    nameArgument,
+    nameOutput,
+    quoteArgument,
+} from "../../../../provider/shared/text/naming";
 
 export interface PlannedChange {
     readonly declared: DeclaredTrust;
@@ -83,7 +88,7 @@ function describeHandover({ declared, deployed, history, now }: PlannedChange): 
             : `by ${formatTime(new Date(Math.min(...ends)))}, when the earlier one expires`;
     const step = deployed.isServedByCluster
         ? chooseWording(
-              "The nodes of a VaultCluster that takes the output `tls` load it within ten minutes of the deployment. Give it to any other server yourself.",
+              `The nodes of a VaultCluster that takes the output ${quoteArgument("tls")} load it within ten minutes of the deployment. Give it to any other server yourself.`,
               "The nodes load it within ten minutes of the deployment.",
           )
         : formatHandoverStep(handover.serialNumber);
@@ -130,7 +135,7 @@ function describeRevokedKeys(
             const isNew =
                 !isListed(certificate, deployed.settled.lists) || isAdded(current, declared, deployed);
             return isNew
-                ? `${formatCertificate(current.certificate)} has the key of a revoked certificate. If that key has leaked, raise \`generation\`, sign the new CSR, ${revoke}`
+                ? `${formatCertificate(current.certificate)} has the key of a revoked certificate. If that key has leaked, raise ${quoteArgument("generation")}, sign the new CSR, ${revoke}`
                 : [];
         });
     return [...new Set(warnings)];

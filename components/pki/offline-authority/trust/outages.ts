@@ -14,7 +14,7 @@ import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-cer
 import { formatSerialNumber, isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { locatePage } from "../../../../provider/shared/manual";
-import { nameArgument } from "../../../../provider/shared/text/naming";
+import { nameArgument, quoteArgument } from "../../../../provider/shared/text/naming";
 import { formatListProperty, type DeclaredTrust } from "./declared-trust";
 import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
 import { getFileName } from "./lists";
@@ -181,7 +181,7 @@ function findWithdrawnLists({ declared, lists, deployed }: TrustChange): readonl
         return {
             property: "revocation",
             problem: `The CRL ${JSON.stringify(label)} would no longer be published at ${url}, but that address is still used by ${formatUsers(chains)}.`,
-            remedy: "Keep the CRL, `url` and `bucketName` as they were.",
+            remedy: `Keep the CRL, ${quoteArgument("url")} and ${quoteArgument("bucketName")} as they were.`,
             token: `withdraw-${digest(url)}`,
         };
     });

@@ -8,6 +8,7 @@ import type { BackupCopyArgs, VaultBackupArgs } from "../args";
 import { parseKmsKeyRegion } from "../jobs/drill-schema";
 import { scheduleField } from "../schedules";
 import { bucketNameField, daysField, keepLastField, objectLockSchema } from "../storage/bucket-fields";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 type Values = pulumi.Unwrap<VaultBackupArgs>;
 
@@ -30,10 +31,9 @@ export const copySchema = schemaFor<BackupCopyArgs>()
             if (!isGiven(copy, "bucketName"))
                 refuse(
                     "bucketName",
-                    "The bucket's name is missing. Give the name of the existing bucket that kmsKeyArn encrypts.",
+                    `The bucket's name is missing. Give the name of the existing bucket that ${spellArgument("kmsKeyArn")} encrypts.`,
                 );
-            const notManaged =
-                "With kmsKeyArn, the component does not configure the bucket. Set this on the bucket itself.";
+            const notManaged = `With ${spellArgument("kmsKeyArn")}, the component does not configure the bucket. Set this on the bucket itself.`;
             for (const key of ["noncurrentDays", "objectLock"] as const)
                 if (isGiven(copy, key)) refuse(key, notManaged);
             const { kmsKeyArn = "", region } = copy;
@@ -49,7 +49,10 @@ export const copyRules = [
             refuse("copyTo.bucketName", "The copy cannot go to the source bucket. Give another name.");
         if (copyTo === undefined || isGiven(copyTo, "bucketName")) return;
         for (const { message } of bucketNameField.safeParse(deriveCopyName(bucketName)).error?.issues ?? [])
-            refuse("copyTo.bucketName", `${message} It defaults to bucketName with "-copy" appended.`);
+            refuse(
+                "copyTo.bucketName",
+                `${message} It defaults to ${spellArgument("bucketName")} with "-copy" appended.`,
+            );
     }),
     rule<Values>(({ copyTo, region }, refuse) => {
         const reason = `An IAM role cannot reach another AWS partition. Give a region in the partition of ${region}.`;
@@ -58,6 +61,6 @@ export const copyRules = [
     refuseIf<Values>(
         ({ copyTo, drill }) => drill?.source === "copy" && !copyTo,
         "drill.source",
-        "There is no copy to restore from. Set copyTo, or remove this.",
+        `There is no copy to restore from. Set ${spellArgument("copyTo")}, or remove this.`,
     ),
 ];

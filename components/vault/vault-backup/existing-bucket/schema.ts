@@ -8,6 +8,7 @@ import { schemaFor } from "../../../shared/arguments/schema";
 import { addressField, createCaBundleField } from "../../connection-validation";
 import type { ExistingBucketArgs, VaultBackupArgs } from "../args";
 import { locatePage } from "../../../../provider/shared/manual";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Other stores have their own rules for these names. The bucket's name is sent in the path, so it may have dots. */
 export const existingLocationFields = {
@@ -38,12 +39,12 @@ export function createExistingBucketSchema(now: Date) {
                 (bucket) =>
                     bucket.allowPlainHttp !== true && classifyTransport(bucket.endpoint) === "exposed",
                 "endpoint",
-                "Over http://, anyone on the network path could copy the snapshots or impersonate the store. Use an https:// endpoint, or accept the risk with `allowPlainHttp: true` beside it.",
+                `Over http://, anyone on the network path could copy the snapshots or impersonate the store. Use an https:// endpoint, or accept the risk with ${nameArgument("allowPlainHttp", "true")} beside it.`,
             ),
             refuseIf(
                 (bucket) => bucket.accessKeyIdKey === bucket.secretAccessKeyKey,
                 "secretAccessKeyKey",
-                "This key is the same as accessKeyIdKey. Give the key of the Secret that holds the secret key.",
+                `This key is the same as ${spellArgument("accessKeyIdKey")}. Give the key of the Secret that holds the secret key.`,
             ),
         );
 }
@@ -73,13 +74,19 @@ const AWS_ARGUMENTS = [
 
 export const existingBucketRule = rule<pulumi.Unwrap<VaultBackupArgs>>((args, refuse) => {
     for (const [key, reason] of AWS_ARGUMENTS)
-        if (isGiven(args, key)) refuse(key, `With existingBucket, ${reason}`);
+        if (isGiven(args, key)) refuse(key, `With ${spellArgument("existingBucket")}, ${reason}`);
     if (ifKnown(args, "adopt") === true)
-        refuse("adopt", "With existingBucket, the bucket stays yours, and nothing is imported. Remove this.");
+        refuse(
+            "adopt",
+            `With ${spellArgument("existingBucket")}, the bucket stays yours, and nothing is imported. Remove this.`,
+        );
     for (const [variable, key] of [
         ["PORTCULLIS_SNAPSHOT_S3_ENDPOINT", "endpoint"],
         ["AWS_CA_BUNDLE", "caBundle"],
     ] as const)
         if (variable in (args.pod?.env ?? {}) && key in (args.existingBucket ?? {}))
-            refuse(`pod.env["${variable}"]`, `existingBucket.${key} sets this variable. Remove it.`);
+            refuse(
+                `pod.env["${variable}"]`,
+                `${spellArgument(`existingBucket.${key}`)} sets this variable. Remove it.`,
+            );
 });

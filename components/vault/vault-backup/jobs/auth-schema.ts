@@ -15,6 +15,7 @@ import { authMountField, vaultRoleField } from "../../connection-validation";
 import { jwtAuthFields, type JwtAuthArgs } from "../../jwt-auth";
 import type { BackupAppRoleArgs, BackupAuthArgs, BackupKubernetesAuthArgs, VaultBackupArgs } from "../args";
 import { buildServiceAccountName } from "./names";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** The schema does not fill these in, since the fields of a Secret and those of a store exclude each other. */
 export const DEFAULT_KEYS = { roleId: "role_id", secretId: "secret_id" } as const;
@@ -49,18 +50,18 @@ const appRoleSchema = schemaFor<BackupAppRoleArgs>()
         refuseIf(
             (role) => !isGiven(role, "secretName") && !isGiven(role, "secretStore"),
             "secretStore",
-            'The store is missing. Give the one that External Secrets reads, { name: "vault-secrets" }, or secretName instead.',
+            `The store is missing. Give the one that External Secrets reads, { ${spellArgument("name")}: "vault-secrets" }, or ${spellArgument("secretName")} instead.`,
         ),
         refuseIf(
             (role) => !isGiven(role, "secretName") && !isGiven(role, "remoteKey"),
             "remoteKey",
-            'The remote key is missing. Give the name of the secret in the store, such as "platform/vault/snapshot", or secretName instead.',
+            `The remote key is missing. Give the name of the secret in the store, such as "platform/vault/snapshot", or ${spellArgument("secretName")} instead.`,
         ),
         refuseIf(
             ({ roleIdKey = DEFAULT_KEYS.roleId, secretIdKey = DEFAULT_KEYS.secretId }) =>
                 roleIdKey === secretIdKey,
             "secretIdKey",
-            "This key is the same as roleIdKey. Give the key that holds the AppRole's secret id.",
+            `This key is the same as ${spellArgument("roleIdKey")}. Give the key that holds the AppRole's secret id.`,
         ),
         rule((role, refuse) => {
             const source = isGiven(role, "secretName") ? "secretName" : "secretStore";
@@ -103,7 +104,7 @@ export function createSharedAccountRule(componentName: string) {
         if (!["prune", "restore", "copy", "drill"].some((job) => account === `${name}-${job}`)) return;
         refuse(
             `auth.${"jwt" in args.auth ? "jwt" : "kubernetes"}.serviceAccount`,
-            `The component reserves the name ${account} for another job. Give another account, or change objectName.`,
+            `The component reserves the name ${account} for another job. Give another account, or change ${spellArgument("objectName")}.`,
         );
     });
 }
@@ -118,12 +119,12 @@ export function createAccountRule(componentName: string, job: "save" | "drill") 
         const admitted = `${login.jwt.namespace ?? namespace}/${login.jwt.serviceAccount ?? account}`;
         if (admitted === `${namespace}/${account}`) return;
         const [property, role] = job === "save" ? ["auth.jwt", "snapshot"] : ["drill.auth.jwt", "drill"];
-        const reason = `The Vault role is bound to the service account ${admitted}, but the job runs as ${namespace}/${account}. Use a role that is bound to the job's account. With VaultPki, use the role \`${role}\`, and set its workloads.backup to { name: "${name}", namespace: "${namespace}" }.`;
+        const reason = `The Vault role is bound to the service account ${admitted}, but the job runs as ${namespace}/${account}. Use a role that is bound to the job's account. With VaultPki, use the role \`${role}\`, and set its ${spellArgument("workloads.backup")} to { ${spellArgument("name")}: "${name}", ${spellArgument("namespace")}: "${namespace}" }.`;
         const canReuse = job === "save" && admitted.startsWith(`${namespace}/`);
         refuse(
             property,
             canReuse
-                ? `${reason} To run as the role's account, if it exists, set createServiceAccount: false.`
+                ? `${reason} To run as the role's account, if it exists, set ${spellArgument("createServiceAccount")}: false.`
                 : reason,
         );
     });

@@ -12,6 +12,7 @@ import { scheduleField, timeoutField } from "../schedules";
 import { authSchema } from "./auth-schema";
 import { findSealPluginProblem } from "./drill-server";
 import { parseMebibytes } from "./resources";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 const KMS_KEY_ARN = /^arn:aws[a-z-]*:kms:([a-z]{2,4}(?:-[a-z]+)+-[0-9]{1,2}):[0-9]{12}:key\/[A-Za-z0-9-]+$/;
 
@@ -35,7 +36,7 @@ const sealPluginSchema = schemaFor<DrillSealPluginArgs>()
     .fields({
         path: textField(
             /^(\/[\w.+-]+)+$/,
-            "Give an absolute path in drill.image, of letters, digits and . _ + -",
+            `Give an absolute path in ${spellArgument("drill.image")}, of letters, digits and . _ + -`,
         ),
         url: textField(
             (url) => isHttpsOn443(url) || S3_URL_PATTERN.test(url),
@@ -81,7 +82,7 @@ export const drillSchema = schemaFor<DrillArgs>()
         refuseIf(
             (drill) => drill.isolated && !isGiven(drill, "egressCidrs"),
             "isolated",
-            'The drill\'s NetworkPolicy allows HTTPS to every address, so the restored server could still revoke leases at clouds. Set egressCidrs to the networks of the S3, STS and KMS endpoints, or to ["0.0.0.0/0"] if something else restricts the drill to those.',
+            `The drill's NetworkPolicy allows HTTPS to every address, so the restored server could still revoke leases at clouds. Set ${spellArgument("egressCidrs")} to the networks of the S3, STS and KMS endpoints, or to ["0.0.0.0/0"] if something else restricts the drill to those.`,
         ),
         rule((drill, refuse) => {
             const problem = findSealPluginProblem(drill.image, isGiven(drill, "sealPlugin"));

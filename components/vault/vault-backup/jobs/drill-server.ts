@@ -1,6 +1,7 @@
 /** Checks the server image and the seal plugin of VaultBackup's drill (test restore). */
 import { isOlderThan, parseReleaseLine } from "../../../../provider/vault/nodes/release-lines";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Returns the product and version, if the image is named like the official ones. */
 function parseImageRelease(image: string) {
@@ -13,7 +14,7 @@ function parseImageRelease(image: string) {
 export function drillImageWarning(image: string): string | undefined {
     const release = parseImageRelease(image);
     const warning = release && untestedVersionWarning(release.product, release.version);
-    return warning && `drill.image: ${warning}`;
+    return warning && `${spellArgument("drill.image")}: ${warning}`;
 }
 
 export function findSealPluginProblem(image: string, hasPlugin: boolean): string | undefined {
@@ -22,5 +23,5 @@ export function findSealPluginProblem(image: string, hasPlugin: boolean): string
         return "Vault has its AWS KMS seal built in, and takes no plugin for it. Remove this.";
     if (hasPlugin || release?.product !== "openbao" || isOlderThan(parseReleaseLine(release.version), [2, 7]))
         return undefined;
-    return `OpenBao ${release.version} has no built-in AWS KMS seal, so every drill would fail. Give the plugin of the cluster's nodes: { url, sha256 }, or { path, sha256 } if it is in drill.image.`;
+    return `OpenBao ${release.version} has no built-in AWS KMS seal, so every drill would fail. Give the plugin of the cluster's nodes: { ${spellArgument("url")}, ${spellArgument("sha256")} }, or { ${spellArgument("path")}, ${spellArgument("sha256")} } if it is in ${spellArgument("drill.image")}.`;
 }

@@ -12,6 +12,7 @@ import type { ObjectNames } from "./names";
 import type { BackupSettings, DrillSettings, JobSettings } from "../settings";
 import { buildPushgatewayEgress, parsePort } from "./push-metrics";
 import { buildDrillResources, parseMebibytes } from "./resources";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 type ResolvedDrill = pulumi.Unwrap<DrillSettings>;
 
@@ -161,7 +162,7 @@ export function getPluginEgressWarning(
     const [host] = locateDownload("drill.sealPlugin.url", url);
     const obstacle = host && egressCidrs && findObstacle(egressCidrs.map(parseRange), host);
     return obstacle?.isCertain === true
-        ? `Within drill.egressCidrs, the drill cannot download drill.sealPlugin.url directly. ${obstacle.text}`
+        ? `Within ${spellArgument("drill.egressCidrs")}, the drill cannot download ${spellArgument("drill.sealPlugin.url")} directly. ${obstacle.text}`
         : undefined;
 }
 
@@ -173,5 +174,5 @@ export function getIssuerEgressWarning(
     if (discoveryUrl === undefined || egressCidrs === undefined) return undefined;
     if (egressCidrs.includes("::/0") || coversRange(egressCidrs.map(parseRange), EVERY_ADDRESS))
         return undefined;
-    return `drill.egressCidrs must include the addresses of the cluster's token issuer, because the restored server fetches its keys to verify the drill's token. If it cannot, see "The drill" in ${locatePage("docs/reference/vault-backup.md")}.`;
+    return `${spellArgument("drill.egressCidrs")} must include the addresses of the cluster's token issuer, because the restored server fetches its keys to verify the drill's token. If it cannot, see "The drill" in ${locatePage("docs/reference/vault-backup.md")}.`;
 }

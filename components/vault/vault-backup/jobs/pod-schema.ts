@@ -15,6 +15,7 @@ import type {
     BackupTolerationArgs,
 } from "./pod-args";
 import { parseMebibytes, parseMillicores } from "./resources";
+import { quoteArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 const INVALID_KEY =
     'Invalid key. Use at most 63 letters, digits, hyphens, dots and underscores, optionally after a prefix such as "example.org/".';
@@ -41,9 +42,9 @@ const RESERVED_VARIABLES: readonly (readonly [name: RegExp, reason: string])[] =
     ],
     [
         /^AWS_(?:ACCESS_KEY|SECRET_|SESSION_TOKEN$|(?:DEFAULT_)?PROFILE$|ROLE_ARN$|WEB_IDENTITY_|CONTAINER_|EC2_METADATA_DISABLED$)/,
-        "The jobs get their credentials from oidcProviderArn, podIdentity or existingBucket.secretName.",
+        `The jobs get their credentials from ${spellArgument("oidcProviderArn")}, ${spellArgument("podIdentity")} or ${spellArgument("existingBucket.secretName")}.`,
     ],
-    [/^AWS_(?:REGION|STS_REGIONAL_ENDPOINTS)$/, "The jobs use the endpoints of `region`."],
+    [/^AWS_(?:REGION|STS_REGIONAL_ENDPOINTS)$/, `The jobs use the endpoints of ${quoteArgument("region")}.`],
     [/^NODE_TLS_REJECT_UNAUTHORIZED$/, "The jobs always verify certificates."],
     [/^PATH$/, "The jobs find Node through the image's PATH."],
 ];
@@ -140,7 +141,7 @@ export const podSchema = schemaFor<BackupPodArgs>().fields({
 /** Forbids the label and the annotation that would stop EKS's webhook from injecting the jobs' credentials. */
 export const podIdentityRule = rule<pulumi.Unwrap<VaultBackupArgs>>((args, refuse) => {
     if (!isGiven(args, "podIdentity")) return;
-    const reason = "With podIdentity, the jobs get their credentials from EKS's webhook. Remove it.";
+    const reason = `With ${spellArgument("podIdentity")}, the jobs get their credentials from EKS's webhook. Remove it.`;
     for (const [map, key] of [
         ["labels", "eks.amazonaws.com/skip-pod-identity-webhook"],
         ["annotations", SKIP_CONTAINERS_ANNOTATION],

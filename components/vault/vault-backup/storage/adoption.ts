@@ -12,6 +12,7 @@ import { aws } from "./aws";
 import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";
 import { buildBucketPolicy } from "./policies";
 import type { BackupSettings } from "../settings";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Matches a KMS key's ARN. The bucket's policy contains only one: the key that encrypts the snapshots. */
 const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
@@ -20,7 +21,7 @@ const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
 function findForeignPolicyProblem(bucketName: string, policy: string): string | undefined {
     const keyArn = KEY_ARN.exec(policy)?.[0];
     if (keyArn === undefined || !policy.includes('"NoOtherKey"'))
-        return `The bucket ${bucketName} does not have a VaultBackup's policy. Importing it would replace its policy, lifecycle rules and encryption. Give another bucketName, or use the bucket as it is: with existingBucket, or for a copy with copyTo.kmsKeyArn.`;
+        return `The bucket ${bucketName} does not have a VaultBackup's policy. Importing it would replace its policy, lifecycle rules and encryption. Give another ${spellArgument("bucketName")}, or use the bucket as it is: with ${spellArgument("existingBucket")}, or for a copy with ${spellArgument("copyTo.kmsKeyArn")}.`;
     const place = { account: "", partition: keyArn.split(":")[1] ?? "", region: "", bucketName, folder: "" };
     const lost = listLostStatements(policy, buildBucketPolicy(place, keyArn));
     if (lost.length === 0) return undefined;
@@ -45,8 +46,7 @@ export async function refuseRetainedCopy(
     if (copy === undefined || adopt === true || copyTo?.kmsKeyArn !== undefined) return;
     const bucket = await valueIfKnown(pulumi.output(copy.bucketName));
     if (bucket === undefined || (await hasBucket(readChildren, "copy-bucket", bucket))) return;
-    const remedy =
-        "If no other stack manages it, set adopt: true for one update, with its folder as clusterName; its snapshots are then pruned as new ones arrive. Otherwise give another copyTo.bucketName.";
+    const remedy = `If no other stack manages it, set adopt: true for one update, with its folder as ${spellArgument("clusterName")}; its snapshots are then pruned as new ones arrive. Otherwise give another ${spellArgument("copyTo.bucketName")}.`;
     const policy = await findRetainedPolicy(bucket, () =>
         aws("s3/getBucketPolicy").getBucketPolicy({ bucket, region: copy.region }, { parent }),
     );
@@ -54,7 +54,7 @@ export async function refuseRetainedCopy(
     const reason =
         findForeignPolicyProblem(bucket, policy) === undefined
             ? `The bucket ${bucket} exists already, perhaps left by a destroy. ${remedy}`
-            : `The bucket ${bucket} exists already, and its policy has statements that VaultBackup did not write. Give another copyTo.bucketName. To copy into this bucket without managing it, give its key in copyTo.kmsKeyArn.`;
+            : `The bucket ${bucket} exists already, and its policy has statements that VaultBackup did not write. Give another ${spellArgument("copyTo.bucketName")}. To copy into this bucket without managing it, give its key in ${spellArgument("copyTo.kmsKeyArn")}.`;
     throw invalidArgsError("VaultBackup", name, [{ property: "copyTo", reason }]);
 }
 
@@ -82,7 +82,7 @@ export function createBackupIdFinder(
             const role = await ignoreNotFound(lookup);
             if (role === undefined || role.description === ROLE_DESCRIPTIONS.drill) return role?.name;
             return refuse(
-                `The IAM role ${role.name} does not have the description of a drill's role. Importing it would replace its trust policy. Give another bucketName, or if it is this backup's role, set its description to "${ROLE_DESCRIPTIONS.drill}".`,
+                `The IAM role ${role.name} does not have the description of a drill's role. Importing it would replace its trust policy. Give another ${spellArgument("bucketName")}, or if it is this backup's role, set its description to "${ROLE_DESCRIPTIONS.drill}".`,
             );
         }
         const bucket = buckets.find(({ prefix }) =>

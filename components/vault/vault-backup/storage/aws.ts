@@ -1,4 +1,8 @@
 /** Loads modules of @pulumi/aws on demand for VaultBackup. */
 import { createAwsLoader } from "../../../shared/aws";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
-export const aws = createAwsLoader("VaultBackup", "Or give existingBucket, which does not need @pulumi/aws.");
+export const aws = createAwsLoader(
+    "VaultBackup",
+    `Or give ${spellArgument("existingBucket")}, which does not need @pulumi/aws.`,
+);

@@ -7,7 +7,7 @@ import { schemaFor } from "../../../shared/arguments/schema";
 import type { VaultClusterArgs } from "../args";
 import { validateDownloadArchitecture } from "../node/download-names";
 import { isStockImage, LTS_RELEASES } from "./ubuntu";
-import { nameArgument } from "../../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 type Values = pulumi.Unwrap<Pick<VaultClusterArgs, "image" | "binary" | "instanceTypes">>;
 
@@ -36,7 +36,7 @@ export const imageSchema = schemaFor<NonNullable<VaultClusterArgs["image"]>>().f
 export const imageRules = [
     rule<Values>(({ image, binary }, refuse) => {
         if (!isStockImage(image)) return;
-        const reason = `Canonical's Ubuntu image does not have this file. Give { url, sha256 } for a download at boot, or set ${nameArgument("image")} to an image of your own that has it.`;
+        const reason = `Canonical's Ubuntu image does not have this file. Give { ${spellArgument("url")}, ${spellArgument("sha256")} } for a download at boot, or set ${nameArgument("image")} to an image of your own that has it.`;
         if ("path" in binary) refuse("binary.path", reason);
         if (binary.sealPlugin && "path" in binary.sealPlugin) refuse("binary.sealPlugin.path", reason);
     }),

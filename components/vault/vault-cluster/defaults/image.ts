@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import { orUnknown } from "../../../shared/arguments/plain-values";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
-import { nameArgument } from "../../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 import { getArchitecture } from "../../../../provider/vault/nodes/instance-types";
 import { ignoreNotFound } from "../../../shared/adoption";
 import type { ArnScope } from "../../../shared/iam-policies";
@@ -116,7 +116,7 @@ async function assertTemplateIsInUse(
         "image-id": [imageId],
     });
     if (matching.length > 0 || others.length === 0) return;
-    const reason = `The newest version of the launch template has the image ${imageId}, which neither the group nor a node uses. Choose the cluster's image: set ${nameArgument("image", "{ id }")} to that image, or to the image of the node ${others[0] ?? ""}.`;
+    const reason = `The newest version of the launch template has the image ${imageId}, which neither the group nor a node uses. Choose the cluster's image: set ${nameArgument("image", `{ ${spellArgument("id")} }`)} to that image, or to the image of the node ${others[0] ?? ""}.`;
     throw invalidArgsError("VaultCluster", context.name, [{ property: "image", reason }]);
 }
 
@@ -162,7 +162,7 @@ async function refuseWithNewest(
     const build = newest && identifyBuild(newest);
     const remedy =
         build === undefined
-            ? `Set ${nameArgument("image")} to { owner, name } or { id }.`
+            ? `Set ${nameArgument("image")} to { ${spellArgument("owner")}, ${spellArgument("name")} } or { ${spellArgument("id")} }.`
             : `To move to Canonical's newest image, set ${formatImageArgument(build)}.`;
     const failure = { property: "image", reason: `${problem} ${remedy}` };
     throw invalidArgsError("VaultCluster", search.context.name, [failure]);

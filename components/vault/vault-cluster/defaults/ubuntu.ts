@@ -3,7 +3,7 @@
  * documentation.
  */
 import type { UbuntuImageArgs, VaultClusterArgs } from "../args";
-import { nameArgument } from "../../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Canonical's account in each partition. Its documentation names none for the others. */
 export const CANONICAL_ACCOUNTS: Readonly<Record<string, string>> = {
@@ -40,7 +40,10 @@ export function isNewerBuild(build: UbuntuBuild, other: UbuntuBuild): boolean {
 
 /** Returns the argument that selects a build, as a program writes it. */
 export function formatImageArgument({ ubuntu, serial }: UbuntuBuild): string {
-    return nameArgument("image", `{ ubuntu: "${ubuntu}", serial: "${serial}" }`);
+    return nameArgument(
+        "image",
+        `{ ${spellArgument("ubuntu")}: "${ubuntu}", ${spellArgument("serial")}: "${serial}" }`,
+    );
 }
 
 export function isStockImage(image: VaultClusterArgs["image"]): image is UbuntuImageArgs | undefined {

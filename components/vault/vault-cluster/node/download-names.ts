@@ -2,7 +2,7 @@
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { toS3Url } from "../../s3-downloads";
 import type { NodeSettings } from "./settings";
-import { nameArgument } from "../../../../provider/shared/text/naming";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 type Binary = NodeSettings["binary"];
 
@@ -26,7 +26,7 @@ export function listDownloadWarnings(binary: Binary): readonly string[] {
     return listDownloads(binary).flatMap(({ property, url }) => {
         const s3Url = toS3Url(url);
         if (s3Url === undefined) return [];
-        return `${property}: Nodes send no credentials to an https:// address, so a private bucket refuses them. Give ${s3Url} instead.`;
+        return `${spellArgument(property)}: Nodes send no credentials to an https:// address, so a private bucket refuses them. Give ${s3Url} instead.`;
     });
 }
 

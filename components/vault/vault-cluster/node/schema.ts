@@ -9,6 +9,7 @@ import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
 import { UNSUPPORTED_ARCHIVE, validateServerRelease } from "../upgrade/server-versions";
 import { validateDownloadKind } from "./download-names";
 import type { NodeSettings, SealPlugin } from "./settings";
+import { quoteArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** The value is never quoted, because a URL may contain a password. */
 const settingField = (pattern: RegExp, hint: string) =>
@@ -37,7 +38,7 @@ export const nodeFields = {
         path: pathField,
         version: settingField(/^\d+\.\d+\.\d+$/, 'the version of the binary, for example "2.7.2"'),
         url: urlField,
-        sha256: digestField("the file at binary.url"),
+        sha256: digestField(`the file at ${spellArgument("binary.url")}`),
         sealPlugin: schemaFor<SealPlugin>().fields({
             path: pathField,
             url: urlField,
@@ -69,7 +70,7 @@ const settingsSchema = schemaFor<NodeSettings>().fields({
     kmsKeyArn: kmsKeyArnField,
     tlsSecretArn: settingField(
         /^arn:aws[a-z-]*:secretsmanager:[a-z0-9-]+:\d{12}:secret:[A-Za-z0-9/_+=.@-]+$/,
-        "the ARN in the resource's `arn` output",
+        `the ARN in the resource's ${quoteArgument("arn")} output`,
     ),
 });
 
@@ -82,7 +83,7 @@ export function assertValidSettings(settings: NodeSettings): void {
     throw new PortcullisError({
         code: "InvalidInput",
         property,
-        problem: `Invalid ${property} for a node's configuration.`,
+        problem: `Invalid ${spellArgument(property)} for a node's configuration.`,
         remedy: issue.message.replace(/^.*?\. /, ""),
     });
 }

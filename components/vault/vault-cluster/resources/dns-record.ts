@@ -16,6 +16,7 @@ import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { locatePage } from "../../../../provider/shared/manual";
 import type { Balancer } from "./balancer";
+import { quoteArgument } from "../../../../provider/shared/text/naming";
 
 const RECORD_SUFFIX = "dns";
 const ZONE_PERMISSIONS = "route53:ListHostedZones, route53:GetHostedZone and route53:ListTagsForResource";
@@ -100,7 +101,7 @@ async function warnIfRecordIsDropped(
         declared.privateZoneId === undefined &&
             `To keep it, declare it yourself with the alias "${deployed.urn}", as "Handing the record over" in ${locatePage("docs/reference/vault-cluster.md")} shows.`,
         protection.protect === true &&
-            "To delete it, first deploy with `deletionProtection: false` and the former `privateZoneId` and `serverName`.",
+            `To delete it, first deploy with ${quoteArgument("deletionProtection", "false")} and the former ${quoteArgument("privateZoneId")} and ${quoteArgument("serverName")}.`,
     ];
     warn(advice.filter((sentence) => sentence !== false).join(" "), parent);
 }
@@ -115,7 +116,7 @@ async function verifyZone(
     if (zone === undefined) {
         refuse(
             context,
-            `The AWS provider's account has no hosted zone ${zoneId}. Correct the id. For a zone in another account, leave this out, and point a record at \`loadBalancerDnsName\` there.`,
+            `The AWS provider's account has no hosted zone ${zoneId}. Correct the id. For a zone in another account, leave this out, and point a record at ${quoteArgument("loadBalancerDnsName")} there.`,
         );
     }
     if (zone.name === undefined) return undefined;
@@ -129,7 +130,7 @@ async function verifyZone(
     if (!`.${serverName}`.endsWith(`.${zoneName}`)) {
         refuse(
             context,
-            `The zone ${zoneName} cannot contain ${serverName}. Give the zone of \`serverName\`, or choose a name that ends in .${zoneName}.`,
+            `The zone ${zoneName} cannot contain ${serverName}. Give the zone of ${quoteArgument("serverName")}, or choose a name that ends in .${zoneName}.`,
         );
     }
     return zoneName;
@@ -151,7 +152,7 @@ async function assertNameIsFree(
     if (isAliasOf(record, balancer?.dnsName)) return;
     refuse(
         context,
-        `The zone already has ${record.type === "A" ? "an A" : "a CNAME"} record for ${serverName}. If it leads to this cluster, turn it into an alias of the load balancer, as "From a record of your own" in ${locatePage("docs/reference/vault-cluster.md")} shows. Otherwise delete it, or choose another \`serverName\`.`,
+        `The zone already has ${record.type === "A" ? "an A" : "a CNAME"} record for ${serverName}. If it leads to this cluster, turn it into an alias of the load balancer, as "From a record of your own" in ${locatePage("docs/reference/vault-cluster.md")} shows. Otherwise delete it, or choose another ${quoteArgument("serverName")}.`,
     );
 }
 
@@ -216,7 +217,7 @@ async function warnIfNotAssociated(
     const associated = await withPermissionHint(ZONE_PERMISSIONS, ignoreNotFound(lookup));
     if (associated?.zoneId === zoneId) return;
     warn(
-        `VaultCluster: the zone of \`privateZoneId\` is not associated with the cluster's VPC, so clients there cannot resolve ${serverName}. Associate it with every VPC that has clients.`,
+        `VaultCluster: the zone of ${quoteArgument("privateZoneId")} is not associated with the cluster's VPC, so clients there cannot resolve ${serverName}. Associate it with every VPC that has clients.`,
         parent,
     );
 }

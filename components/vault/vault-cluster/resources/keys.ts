@@ -1,7 +1,7 @@
 /** Creates the KMS key that unseals VaultCluster's nodes and encrypts their TLS secret, and checks given keys. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
-import { nameProperty } from "../../../../provider/shared/text/naming";
+import { nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
@@ -88,7 +88,7 @@ export async function verifyAdoptedKey(
     // While the provider's configuration is unknown, the lookup returns no description, and the key passes.
     const key: { description?: string } = await aws("kms/getKey").getKey({ keyId: arn }, { parent });
     if ((key.description ?? SEAL_KEY_DESCRIPTION) === SEAL_KEY_DESCRIPTION) return;
-    const reason = `The key ${arn} is not a seal key of VaultCluster, according to its description. Adopting it would replace its policy. To use it as it is, set ${nameProperty("seal")}: { kmsKeyArn: "${arn}" } and no adoptKeyArn. If VaultCluster did create it, set its description to "${SEAL_KEY_DESCRIPTION}"`;
+    const reason = `The key ${arn} is not a seal key of VaultCluster, according to its description. Adopting it would replace its policy. To use it as it is, set ${nameProperty("seal")}: { ${spellArgument("kmsKeyArn")}: "${arn}" } and no ${spellArgument("adoptKeyArn")}. If VaultCluster did create it, set its description to "${SEAL_KEY_DESCRIPTION}"`;
     throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
 }
 

@@ -8,6 +8,7 @@ import { PRIVATE_RANGES } from "../../../shared/vpc/network";
 import type { SourcesArgs, SubnetArgs } from "../args";
 import { getZoneRegion } from "../placement";
 import { noDuplicates } from "../schema-rules";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 export const egressField = z.array(checkedText(findCidrProblem)).check(noDuplicates);
 
@@ -24,7 +25,7 @@ export const sourcesSchema = schemaFor<SourcesArgs>()
         refuseIf(
             ({ cidrs, securityGroups }) => cidrs.length + Object.keys(securityGroups).length === 0,
             "",
-            "Must not be empty: nobody could connect. Give cidrs or securityGroups.",
+            `Must not be empty: nobody could connect. Give cidrs or ${spellArgument("securityGroups")}.`,
         ),
     );
 

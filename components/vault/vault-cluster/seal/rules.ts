@@ -3,7 +3,7 @@ import type { GetKeyResult } from "@pulumi/aws/kms/getKey";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { isSamePartition } from "../../../../provider/shared/region";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
-import { nameProperty } from "../../../../provider/shared/text/naming";
+import { nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
 import { isMultiRegionKey } from "../../seal-key-tag";
 
 /** @param arns by the argument's name. Those that are omitted or outputs pass. */
@@ -83,7 +83,7 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
             return refuse(
                 "seal.kmsKeyArn",
                 "which the component manages and would delete from the stack",
-                "Remove seal.kmsKeyArn",
+                `Remove ${spellArgument("seal.kmsKeyArn")}`,
             );
         if ((givenKey.arn ?? arn) === arn) return [];
         return refuse("seal.kmsKeyArn", "and not by this key", "Give the ARN of the current key");
@@ -92,13 +92,13 @@ export function checkSealChange(deployed: DeployedSeal, planned: PlannedSeal): r
         return refuse(
             "seal",
             "but this change would create a new key",
-            `Set ${nameProperty("seal")}: { kmsKeyArn: "${arn}" }`,
+            `Set ${nameProperty("seal")}: { ${spellArgument("kmsKeyArn")}: "${arn}" }`,
         );
     if (replicaRegions !== undefined && !isMultiRegionKey(arn))
         return refuse(
             "seal.replicaRegions",
             "and KMS cannot make a key multi-region",
-            "Remove seal.replicaRegions",
+            `Remove ${spellArgument("seal.replicaRegions")}`,
         );
     return replicas
         .filter(({ region }) => replicaRegions?.includes(region) !== true)

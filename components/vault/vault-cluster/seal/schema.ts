@@ -8,6 +8,7 @@ import { schemaFor } from "../../../shared/arguments/schema";
 import type { VaultClusterArgs } from "../args";
 import { noDuplicates } from "../schema-rules";
 import type { SealArgs } from "./args";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 type Values = pulumi.Unwrap<Pick<VaultClusterArgs, "seal" | "sealUsers" | "adoptKeyArn">>;
 
@@ -29,12 +30,12 @@ export const sealSchema = schemaFor<SealArgs>()
         refuseIf(
             (seal) => isGiven(seal, "kmsKeyArn") && isGiven(seal, "replicaRegions"),
             "",
-            "Give either kmsKeyArn or replicaRegions: the component replicates only a key that it creates.",
+            `Give either ${spellArgument("kmsKeyArn")} or ${spellArgument("replicaRegions")}: the component replicates only a key that it creates.`,
         ),
         refuseIf(
             (seal) => !isGiven(seal, "replicaRegions") && seal.recoveryAccounts.length > 0,
             "recoveryAccounts",
-            "These accounts may use replicas only. Set seal.replicaRegions, or remove the accounts.",
+            `These accounts may use replicas only. Set ${spellArgument("seal.replicaRegions")}, or remove the accounts.`,
         ),
     );
 
@@ -44,11 +45,11 @@ export const sealRules = [
     refuseIf<Values>(
         (args) => hasGivenKey(args) && args.sealUsers?.length !== 0,
         "sealUsers",
-        "The component does not change the policy of seal.kmsKeyArn. Allow these roles in that policy, and remove this argument.",
+        `The component does not change the policy of ${spellArgument("seal.kmsKeyArn")}. Allow these roles in that policy, and remove this argument.`,
     ),
     refuseIf<Values>(
         (args) => hasGivenKey(args) && isGiven(args, "adoptKeyArn"),
         "adoptKeyArn",
-        "Cannot be combined with seal.kmsKeyArn: both name a seal key. Remove one of the two.",
+        `Cannot be combined with ${spellArgument("seal.kmsKeyArn")}: both name a seal key. Remove one of the two.`,
     ),
 ];

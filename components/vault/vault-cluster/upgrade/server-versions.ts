@@ -9,6 +9,7 @@ import {
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import type { NodeSettings } from "../node/settings";
 import { locatePage } from "../../../../provider/shared/manual";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 type Product = NodeSettings["product"];
 
@@ -62,7 +63,7 @@ function validateVersion(product: Product, binary: NodeSettings["binary"]): read
     const isDeclared = "path" in binary || binary.version !== undefined;
     const versionHint = isDeclared
         ? ""
-        : " If the version in the URL is not the server's, set binary.version.";
+        : ` If the version in the URL is not the server's, set ${spellArgument("binary.version")}.`;
     const refuse = (reason: string, property = isDeclared ? "binary.version" : "binary.url") => [
         { property, reason: `${reason}${versionHint}` },
     ];
@@ -75,7 +76,7 @@ function validateVersion(product: Product, binary: NodeSettings["binary"]): read
     }
     if (product === "openbao" && isOlderThan(LAST_LINE_WITH_SEAL, line) && binary.sealPlugin === undefined) {
         return refuse(
-            `OpenBao ${line.join(".")} has no built-in AWS KMS seal, so no node would unseal. Give its AWS KMS plugin, from github.com/openbao/openbao-plugins: { path, sha256 } on the image, or { url, sha256 }.`,
+            `OpenBao ${line.join(".")} has no built-in AWS KMS seal, so no node would unseal. Give its AWS KMS plugin, from github.com/openbao/openbao-plugins: { ${spellArgument("path")}, ${spellArgument("sha256")} } on the image, or { ${spellArgument("url")}, ${spellArgument("sha256")} }.`,
             "binary.sealPlugin",
         );
     }

@@ -3,7 +3,7 @@ import { formatDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { pollGroup, START_TIMEOUT_MS, type WaitOptions } from "../launch/poll";
 import { locatePage } from "../../../../provider/shared/manual";
-import { chooseWording, nameArgument } from "../../../../provider/shared/text/naming";
+import { chooseWording, nameArgument, quoteArgument } from "../../../../provider/shared/text/naming";
 import type { ObservedCluster } from "./rollout";
 
 /** The ids of the instances that are up to date (`current`), and of those still to be replaced (`outdated`). */
@@ -47,7 +47,7 @@ function upgradeStalledError(
         : `no new node started in ${duration}`;
     const guess = hasStarted
         ? chooseWording(
-              "the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no `node` argument.",
+              `the new nodes cannot join, the instance refresh was cancelled, or VaultInitialization has no ${quoteArgument("node")} argument.`,
               "the new nodes cannot join, or the instance refresh was cancelled.",
           )
         : "the instance refresh was cancelled, or launches are suspended.";

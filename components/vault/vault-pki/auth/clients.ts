@@ -10,6 +10,7 @@ import { withSecretIdExpiry } from "./secret-id-expiry";
 import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
 import type { ParsedPkiArgs } from "../schema";
+import { quoteArgument } from "../../../../provider/shared/text/naming";
 
 export interface Clients {
     readonly approles: {
@@ -95,7 +96,7 @@ export function explainMissing<Entries extends object>(
                 throw invalidInput(
                     `${output}.${key}`,
                     "This VaultPki does not have that role.",
-                    `Give it the argument \`${String(argument)}\`, or do not use this output.`,
+                    `Give it the argument ${quoteArgument(String(argument))}, or do not use this output.`,
                 );
             },
         });

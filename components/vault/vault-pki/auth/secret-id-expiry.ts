@@ -5,7 +5,7 @@ import { warn } from "../../../shared/warn";
 import { getAppRoleSuffix, type AppRoleAccess, type AppRoleOptions } from "./app-role";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
-import { nameProperty } from "../../../../provider/shared/text/naming";
+import { nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** How long before the expiry warnings start. Short-lived secret ids use a third of their lifetime instead. */
 const WARNING_PERIOD_MS = 30 * 86_400_000;
@@ -54,5 +54,5 @@ export function getExpiryWarning(
     const warningPeriodMs = Math.min(WARNING_PERIOD_MS, (secretIdTtl * 1_000) / 3);
     if (expiry.getTime() - now.getTime() > warningPeriodMs) return undefined;
     const time = `${expiry.toISOString().slice(0, 16).replace("T", " ")} UTC`;
-    return `The AppRole's secret id ${expiry > now ? "expires" : "expired"} on ${time}. Set secretIdGeneration: ${secretIdGeneration + 1}, run \`pulumi up\`, and deliver the new secret id.`;
+    return `The AppRole's secret id ${expiry > now ? "expires" : "expired"} on ${time}. Set ${spellArgument("secretIdGeneration")}: ${secretIdGeneration + 1}, run \`pulumi up\`, and deliver the new secret id.`;
 }

@@ -5,6 +5,7 @@ import { CANARY_DESCRIPTION } from "../existing/survey";
 import type { SnapshotRoleSettings } from "../settings";
 import { loadVault } from "../vault";
 import { locatePage } from "../../../../provider/shared/manual";
+import { spellArgument } from "../../../../provider/shared/text/naming";
 
 export interface SnapshotRoleOptions extends Pick<AppRoleOptions, "boundCidrs" | "backend"> {
     readonly settings: SnapshotRoleSettings;
@@ -42,5 +43,5 @@ export function createSnapshotRole(
 
 /** Returns the warning for a snapshot role outside the root namespace, the only one that has `sys/storage`. */
 export function formatNamespaceWarning(namespace: string, isAppRole = true): string {
-    return `${isAppRole ? "snapshot: An AppRole" : "workloads.backup: A role"} in the namespace "${namespace}" cannot take snapshots: only the root namespace can. Create the snapshot role in the root namespace: see "Namespaces" in ${locatePage("docs/reference/commands/snapshot.md")}.`;
+    return `${isAppRole ? "snapshot: An AppRole" : `${spellArgument("workloads.backup")}: A role`} in the namespace "${namespace}" cannot take snapshots: only the root namespace can. Create the snapshot role in the root namespace: see "Namespaces" in ${locatePage("docs/reference/commands/snapshot.md")}.`;
 }

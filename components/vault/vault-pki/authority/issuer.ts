@@ -13,7 +13,7 @@ import {
 } from "../../../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { nameOutput, nameProperty } from "../../../../provider/shared/text/naming";
+import { nameOutput, nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
 import type { SignedIssuerArgs } from "../args";
 import { isDeclaredRoot } from "../../../pki/certificate-warnings";
 
@@ -103,7 +103,7 @@ function listJavaWarnings(issuer: string, parents: readonly string[]): readonly 
     });
     if (violatingName === undefined) return [];
     return [
-        `${nameProperty("signed.issuer")}: Java clients refuse this issuer's certificates: Java reads the common name "${violatingName}" as a host name outside the name constraints. Put a space in commonName, raise the ${nameProperty("generation")} argument to get a new key, and sign the new CSR.`,
+        `${nameProperty("signed.issuer")}: Java clients refuse this issuer's certificates: Java reads the common name "${violatingName}" as a host name outside the name constraints. Put a space in ${spellArgument("commonName")}, raise the ${nameProperty("generation")} argument to get a new key, and sign the new CSR.`,
     ];
 }
 
@@ -144,7 +144,7 @@ function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date
 
 /** Returns the instructions that are shown until the issuer is signed. */
 export function formatSigningStep(
-    handIn = "Then set signed: { issuer, intermediate, root } to the certificates in PEM format.",
+    handIn = `Then set signed: { ${spellArgument("issuer")}, ${spellArgument("intermediate")}, ${spellArgument("root")} } to the certificates in PEM format.`,
 ): string {
     const command = formatSignCommand("issuer", {
         csr: "issuer.csr",

@@ -1,6 +1,7 @@
 /** Ensures that the Vault PKI role of VaultPki cannot issue certificates for reserved DNS names, such as Vault's. */
 import { isInSubtree } from "../../../../provider/pki/offline/name-constraints";
 import { invalidInput } from "../../../../provider/shared/errors";
+import { quoteArgument } from "../../../../provider/shared/text/naming";
 
 /** The names for which the PKI role may issue certificates. */
 export interface IssuableNames {
@@ -31,6 +32,6 @@ export function assertNotIssuable(
     throw invalidInput(
         "domains",
         `The domain ${JSON.stringify(parentDomain)} covers ${JSON.stringify(hostname)}, a reserved name: anyone allowed to request certificates could impersonate its owner, such as Vault.`,
-        `Use a name for Vault outside all of \`domains\`, for example "vault.vault-platform.example.org" next to "apps.example.org", or use narrower domains. To keep these names and accept the risk, set \`allowImpersonationOf: [${JSON.stringify(hostname)}]\`.`,
+        `Use a name for Vault outside all of ${quoteArgument("domains")}, for example "vault.vault-platform.example.org" next to "apps.example.org", or use narrower domains. To keep these names and accept the risk, set ${quoteArgument("allowImpersonationOf", `[${JSON.stringify(hostname)}]`)}.`,
     );
 }

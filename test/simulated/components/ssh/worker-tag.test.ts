@@ -1,7 +1,7 @@
 /** Which machines a component without `workerTag` selects: as a new stack, and after any earlier deployment. */
 import { afterEach, describe, expect, test } from "@jest/globals";
 import type * as pulumi from "@pulumi/pulumi";
-import { setWarningFormatter } from "../../../../components/shared/warn";
+import { recordComponentLogs } from "../../../support/shared/components/logs";
 import { SshCertificates, SshKeyRotation } from "../../../../sdk/aws";
 import { deploy } from "../../../../sdk/testing";
 import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
@@ -9,7 +9,6 @@ import { useSilentConsole } from "../aws/watched-stack";
 
 useSilentConsole();
 afterEach(() => {
-    setWarningFormatter((message) => message);
     delete process.env.PORTCULLIS_WITHOUT_STATE;
 });
 
@@ -92,8 +91,7 @@ describe.each([
     });
 
     test("is warned of once if no machine has it", async () => {
-        const messages: string[] = [];
-        setWarningFormatter((message) => (messages.push(message), message));
+        const messages = recordComponentLogs();
         const count = () =>
             messages.filter((text) => text.includes(`No machine has the tag ${key}=a/b`)).length;
         const result = JSON.stringify({ unusedTag: { key, value: "a/b" } });

@@ -1,18 +1,13 @@
 /** Changes that a component refuses because of what is deployed, and their remedies, on the simulated engine. */
 
-import { afterEach, expect, test } from "@jest/globals";
+import { expect, test } from "@jest/globals";
 import { findUnsentPassword } from "../../../../components/cloudhsm/hsm-cluster/sent-password";
-import { setWarningFormatter } from "../../../../components/shared/warn";
 import { simulate, type State } from "../../../support/shared/ordinary/simulate";
 import { classOf } from "./declare";
 
 const EMPTY: State = new Map();
 const declare = (kind: string, name: string, args: Record<string, unknown>) =>
     new (classOf(kind))(name, args, {});
-
-afterEach(() => {
-    setWarningFormatter((message) => message);
-});
 
 test("an installed cert-manager is retained before it becomes an existing one", async () => {
     const issuers = (certManager: object) => () => void declare("CertIssuers", "certs", { certManager });

@@ -6,7 +6,7 @@ import { describeGate } from "../../../../../components/aws/federated-credential
 import { listExpiries } from "../../../../../components/aws/federated-credentials/expiries";
 import type { FederatedCredentialsArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
-import { setWarningFormatter } from "../../../../../components/shared/warn";
+import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey, type Pair } from "../../../../support/pki/certificates";
 import { assessResources } from "../../../../support/status/assess-resources";
@@ -36,7 +36,6 @@ beforeEach(() => {
 });
 afterEach(() => {
     jest.restoreAllMocks();
-    setWarningFormatter((message) => message);
 });
 
 const metadata = (key: KeyName, realm = "main"): string =>
@@ -60,8 +59,7 @@ const extend =
 
 /** Returns the run, and all that it printed on one line. */
 async function deploy(state: State, program: Program) {
-    const messages: string[] = [];
-    setWarningFormatter((message) => (messages.push(message), message));
+    const messages = recordComponentLogs();
     const run = await simulate(state, () => new FederatedCredentials("sso", program()));
     return { ...run, printed: [...messages, run.refusal ?? ""].join(" ").replaceAll(/\s+/g, " ").trim() };
 }

@@ -1,15 +1,12 @@
 /** An adopted role that leaves the program: it is kept by the printed commands, and deleted only by a confirmation. */
-import { afterEach, describe, expect, test } from "@jest/globals";
+import { describe, expect, test } from "@jest/globals";
 import { RolePolicy } from "@pulumi/aws/iam/rolePolicy";
-import { setWarningFormatter } from "../../../../../components/shared/warn";
+import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { FederatedCredentials, type FederatedRoleArgs } from "../../../../../sdk/aws";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 import { useSilentConsole } from "../watched-stack";
 
 useSilentConsole();
-afterEach(() => {
-    setWarningFormatter((message) => message);
-});
 
 const oidc = { issuer: "https://ci.example.org", clientIds: ["aws"] };
 const role = (subject: string): FederatedRoleArgs => ({
@@ -19,8 +16,7 @@ const role = (subject: string): FederatedRoleArgs => ({
 });
 
 async function up(state: State, deploy?: FederatedRoleArgs, args = {}, use?: (roles: object) => void) {
-    const printed: string[] = [];
-    setWarningFormatter((message) => (printed.push(message), message));
+    const printed = recordComponentLogs();
     const run = await simulate(state, () => {
         const roles: Record<string, FederatedRoleArgs> = { audit: role("scan"), ...(deploy && { deploy }) };
         const component = new FederatedCredentials("ci", { oidc, roles, ...args });

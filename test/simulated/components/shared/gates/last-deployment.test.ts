@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from "@jest/globals";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../../cli/status/assess";
-import { setWarningFormatter } from "../../../../../components/shared/warn";
+import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { parseStateDetails } from "../../../../../provider/engine/exported-state";
 import { createPlace, enterPlace, refactor } from "../../../../support/shared/components/places";
 import {
@@ -32,7 +32,6 @@ import { readAccess } from "../../../../support/shared/access";
 
 useGates();
 afterEach(() => {
-    setWarningFormatter((message) => message);
     delete process.env.PORTCULLIS_WITHOUT_STATE;
 });
 
@@ -40,8 +39,7 @@ const sso = (changes?: Changes, name?: string) => declare("FederatedCredentials"
 const TYPO = REPLACEMENTS.FederatedCredentials;
 
 async function run(state: State, program: Program, options?: RunOptions) {
-    const lines: string[] = [];
-    setWarningFormatter((message) => (lines.push(message), message));
+    const lines = recordComponentLogs();
     const result = await simulate(state, program, options);
     const steps = result.steps.map(({ operation, resource }) => `${operation} ${resource.name}`);
     return { ...result, steps, printed: lines.join("\n") };

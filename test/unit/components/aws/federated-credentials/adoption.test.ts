@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
-import { setWarningFormatter } from "../../../../../components/shared/warn";
+import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey } from "../../../../support/pki/certificates";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
@@ -51,7 +51,6 @@ beforeEach(() => {
 });
 afterEach(() => {
     jest.restoreAllMocks();
-    setWarningFormatter((message) => message);
 });
 
 // The cast is safe: the tests set such a list.
@@ -79,8 +78,7 @@ async function up(
     oidc: object = {},
     { roles, ...more }: Record<string, object | string | undefined> = {},
 ) {
-    const messages: string[] = [];
-    setWarningFormatter((message) => (messages.push(message), message));
+    const messages = recordComponentLogs();
     const args = {
         oidc: { issuer: `https://${HOST}`, clientIds: ["sts"], adoptArn: ARN, ...oidc },
         roles: {
