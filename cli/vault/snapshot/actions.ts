@@ -76,7 +76,7 @@ export async function list(flags: BucketFlags): Promise<void> {
             ].join("");
             const rows = good.map((snapshot) => {
                 const { id, size, index, lastModified, manifest } = snapshot;
-                const { clusterId, address, savedBy } = manifest;
+                const { clusterId, address, host, savedBy } = manifest;
                 const ageSeconds = getAgeMs(snapshot) / 1_000;
                 return {
                     id,
@@ -86,6 +86,7 @@ export async function list(flags: BucketFlags): Promise<void> {
                     ageSeconds,
                     clusterId,
                     address,
+                    host,
                     savedBy,
                     drill: getDrillResult(snapshot),
                 };

@@ -40,7 +40,11 @@ export function addBucketOptions(command: Command, isRequired = true): Command {
 /** Adds the options of the commands that run on a schedule. */
 function addJobOptions(command: Command): Command {
     return addBucketOptions(command).addOption(
-        envOption("--saved-by <name>", "SAVED_BY", "name of this backup, if others save to the same folder"),
+        envOption(
+            "--saved-by <name>",
+            "SAVED_BY",
+            "name of this backup, if it changes machines or shares its folder",
+        ),
     );
 }
 

@@ -15,8 +15,10 @@ const manifestSchema = z.object({
     cluster: z.string(),
     /** The cluster's id, as the server reports it. */
     clusterId: z.string().min(1),
-    /** The address that the save was given. Absent, like the next three, in the manifests of releases up to 0.6.0. */
+    /** The address that the save was given. Absent, like the next four, in the manifests of releases up to 0.6.0. */
     address: z.string().optional(),
+    /** The name of the machine that ran the save. */
+    host: z.string().optional(),
     /** The cluster's Raft nodes, each as `<id>@<address>`. */
     nodes: z.array(z.string()).optional(),
     /** The name of the backup, if it has one. */

@@ -3,6 +3,7 @@
  * It uploads the archive, verifying it on the way. Finally it writes the manifest, a JSON file that marks the snapshot
  * as complete.
  */
+import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { PortcullisError } from "../../shared/errors";
@@ -143,6 +144,7 @@ async function saveFromNode(
         cluster: location.cluster,
         clusterId: health.cluster_id,
         address: new URL(options.vault.address).origin,
+        host: hostname(),
         nodes: [...archive.nodes],
         savedBy: location.savedBy,
         previous: written && (written.lastGood?.at ?? ""),

@@ -1,26 +1,26 @@
 /** Tells apart the clusters that have saved snapshots to one folder, and finds the one that a command is for (docs/adr/0010). */
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import type { Manifest } from "../../../provider/vault/snapshot/manifest";
+import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
 
 export interface Cluster {
     readonly clusterId: string;
     /** The name of the backup that saves it, if that has one. */
     readonly savedBy: string | undefined;
-    /** The addresses from which it was saved. */
-    readonly addresses: ReadonlySet<string>;
     /** Its snapshots, the last saved first. */
     readonly snapshots: readonly StoredSnapshot[];
     readonly newest: StoredSnapshot;
 }
 
 interface Group {
-    readonly clusterId: string;
-    readonly savedBy: string | undefined;
+    /** The first saved first. */
     readonly snapshots: StoredSnapshot[];
     /** The snapshot with which the next one is compared. */
     readonly last: StoredSnapshot;
 }
+
+const MAX_NAMES = 3;
 
 /**
  * Groups snapshots by cluster, and returns first the one that saved last. The id is not enough, because a server that
@@ -30,50 +30,85 @@ export function groupByCluster(snapshots: readonly StoredSnapshot[]): readonly C
     let groups: Group[] = [];
     for (const snapshot of [...snapshots].sort(lastSavedFirst).reverse()) {
         const { clusterId, savedBy, previous } = snapshot.manifest;
-        const withId = groups.filter((group) => group.clusterId === clusterId);
-        const named = withId.find((group) => savedBy !== undefined && group.savedBy === savedBy);
-        const continued = withId.filter(
-            (group) => (savedBy && group.savedBy) === undefined && isContinuedBy(group.last, snapshot),
-        );
-        const linked = continued.find(({ last }) => last.manifest.savedAt === previous);
-        const group = named ?? linked ?? continued[0];
+        const withId = groups.filter(({ last }) => last.manifest.clusterId === clusterId);
+        const named = withId.find(({ last }) => savedBy !== undefined && last.manifest.savedBy === savedBy);
+        const continued = withId.filter(({ last }) => isContinuedBy(last, snapshot));
+        const group =
+            named ?? continued.find(({ last }) => last.manifest.savedAt === previous) ?? continued[0];
+        const between = group === undefined ? [] : listSavedBetween(group, snapshot, withId);
         const members = group?.snapshots ?? [];
-        for (const member of named && linked ? linked.snapshots : []) members.push(member);
-        members.push(snapshot);
-        const last = group && hasNodes(group.last) && !hasNodes(snapshot) ? group.last : snapshot;
+        members.push(...between.flatMap((other) => other.snapshots), snapshot);
+        const last =
+            group && hasNodes(group.last) && !hasNodes(snapshot) && !namesItsJob(snapshot)
+                ? group.last
+                : snapshot;
         groups = [
-            { clusterId, savedBy: savedBy ?? group?.savedBy, snapshots: members, last },
-            ...groups.filter((other) => other !== group && other !== linked),
+            { snapshots: members, last },
+            ...groups.filter((other) => other !== group && !between.includes(other)),
         ];
     }
     return groups.flatMap(toCluster);
 }
 
 /**
- * Returns whether the server that saved `last` went on to save `next`. An address is no evidence by itself, since a
- * tunnel or a name in Kubernetes can lead anywhere. Nor is a node: two installations of one chart have the same.
+ * Lists what others, such as a person at a laptop, saved from the group's server before `next`. The canary proves it:
+ * each snapshot names the one before it, without a gap from `next` back to the group.
+ */
+function listSavedBetween(group: Group, next: StoredSnapshot, groups: readonly Group[]): readonly Group[] {
+    const between: Group[] = [];
+    let { previous } = next.manifest;
+    for (const other of groups) {
+        const { savedAt, savedBy } = other.last.manifest;
+        if (savedAt !== previous) continue;
+        if (other === group) return between;
+        if (savedBy !== undefined) break;
+        between.push(other);
+        previous = other.snapshots[0]?.manifest.previous;
+    }
+    return [];
+}
+
+/** Returns whether one job saved both: under one name, or else from one machine and at one address. */
+function isOfSameJob(a: Manifest, b: Manifest): boolean {
+    if (a.savedBy !== undefined || b.savedBy !== undefined) return a.savedBy === b.savedBy;
+    return a.host === b.host && a.address === b.address;
+}
+
+/** The manifests of releases up to 0.6.0 do not. */
+function namesItsJob({ manifest }: StoredSnapshot): boolean {
+    return manifest.address !== undefined;
+}
+
+/**
+ * Returns whether the server that saved `last` went on to save `next`. A second installation of one chart has the same
+ * nodes and address. Restored from a backup made by hand, it has the same history too, and only its job differs.
  */
 function isContinuedBy(last: StoredSnapshot, next: StoredSnapshot): boolean {
     const [earlier, later] = [last.manifest, next.manifest];
+    if (namesItsJob(last) && !isOfSameJob(earlier, later)) return false;
     // Raft's counters never go back, even in a restore.
     if (later.term < earlier.term || later.index < last.index) return false;
     const isLinked = later.previous === earlier.savedAt;
     const previous =
         later.canary && later.canary.mount === earlier.canary?.mount ? later.previous : undefined;
     if (!hasNodes(last)) return isLinked || previous === undefined;
-    if (later.address === undefined && earlier.address !== undefined) return false;
     if (!hasNodes(next)) return true;
     // A restored server has the canary from inside a snapshot, which names the snapshot before that one.
     if (hasCommonNode(last, next)) return previous === undefined || previous >= earlier.savedAt;
     // The upgrade from 0.6.0 replaces every node of a VaultCluster between two saves.
-    return isLinked && earlier.address === undefined;
+    return isLinked && !namesItsJob(last);
+}
+
+/** Lists the snapshots that the cluster's present job has saved, which are the only ones that it may delete. */
+export function listOwn({ snapshots, newest }: Cluster): readonly StoredSnapshot[] {
+    return snapshots.filter((each) => namesItsJob(each) && isOfSameJob(each.manifest, newest.manifest));
 }
 
 function hasNodes({ nodes = [] }: StoredSnapshot): boolean {
     return nodes.length > 0;
 }
 
-export function hasCommonNode({ nodes }: StoredSnapshot, other: StoredSnapshot): boolean {
+function hasCommonNode({ nodes }: StoredSnapshot, other: StoredSnapshot): boolean {
     return nodes?.some((node) => other.nodes?.includes(node)) === true;
 }
 
@@ -100,30 +135,29 @@ export function selectDispensable(
     return select(new Set(), candidates);
 }
 
-function toCluster({ clusterId, savedBy, snapshots }: Group): readonly Cluster[] {
+function toCluster({ snapshots }: Group): readonly Cluster[] {
     const [newest] = snapshots.sort(lastSavedFirst);
-    const addresses = new Set(snapshots.flatMap(({ manifest }) => manifest.address ?? []));
-    return newest === undefined ? [] : [{ clusterId, savedBy, addresses, snapshots, newest }];
+    if (newest === undefined) return [];
+    return [{ clusterId: newest.manifest.clusterId, savedBy: newest.manifest.savedBy, snapshots, newest }];
 }
 
 /** Returns the clusters that a backup has saved. Before its first save, those of releases up to 0.6.0 may be its own. */
 function listCandidates(clusters: readonly Cluster[], savedBy: string | undefined): readonly Cluster[] {
     if (savedBy === undefined) return clusters;
     const own = clusters.filter((cluster) => cluster.savedBy === savedBy);
-    return own.length > 0 ? own : clusters.filter(({ addresses }) => addresses.size === 0);
+    return own.length > 0 ? own : clusters.filter(({ newest }) => !namesItsJob(newest));
 }
 
-/** Returns whether `later` is saved by the backup that saved `earlier`, or else at its address and not by turns. */
+/** Returns whether `later` is saved by the job that saved `earlier` and, if that has no name, not by turns. */
 function hasReplaced(later: Cluster, earlier: Cluster): boolean {
     if (lastSavedFirst(later.newest, earlier.newest) >= 0) return false;
-    if (later.savedBy !== undefined && earlier.savedBy !== undefined)
-        return later.savedBy === earlier.savedBy;
+    if (earlier.savedBy !== undefined) return later.savedBy === earlier.savedBy;
     const first = earlier.snapshots.at(-1) ?? earlier.newest;
     const isBetween = (snapshot: StoredSnapshot): boolean =>
         lastSavedFirst(snapshot, first) < 0 && lastSavedFirst(earlier.newest, snapshot) < 0;
-    const isAtItsAddress = (address: string): boolean =>
-        earlier.addresses.size === 0 || earlier.addresses.has(address);
-    return [...later.addresses].some(isAtItsAddress) && !later.snapshots.some(isBetween);
+    const isInItsPlace =
+        !namesItsJob(earlier.newest) || isOfSameJob(earlier.newest.manifest, later.newest.manifest);
+    return namesItsJob(later.newest) && isInItsPlace && !later.snapshots.some(isBetween);
 }
 
 /** Returns the clusters that are still being saved. One that has saved nothing since another's oldest snapshot is not. */
@@ -147,7 +181,7 @@ function isAmbiguous(candidates: readonly Cluster[]): boolean {
 }
 
 const NAME_REMEDY =
-    "Give `save` and the other commands of each backup a --saved-by name of their own, as VaultBackup does from its next save on.";
+    "Give `save` and the other commands of each backup a --saved-by name of their own. A job that runs on a new machine or container each time needs one. VaultBackup has one from its next save on.";
 
 /** Finds the one cluster that a command may delete from. If that could be somebody else's, it only gives a notice. */
 export function findClusterToPrune(
@@ -200,10 +234,16 @@ function severalClustersError(clusters: readonly Cluster[], remedy: string): Sna
 }
 
 function describeClusters(clusters: readonly Cluster[]): string {
-    return clusters.map(({ newest }) => `${newest.id} of ${describeOrigin(newest.manifest)}`).join("; ");
+    return joinNamesTruncated(
+        clusters.map(({ newest }) => `${newest.id} of ${describeOrigin(newest.manifest)}`),
+        MAX_NAMES,
+    );
 }
 
-export function describeOrigin({ clusterId, address, savedBy }: Manifest): string {
-    const [at, by] = [address && ` at ${address}`, savedBy && `, saved by ${savedBy}`];
+export function describeOrigin({ clusterId, address, host, savedBy }: Manifest): string {
+    const [at, by] = [
+        address && ` at ${address}`,
+        savedBy ? ` (saved by ${savedBy})` : host && ` (saved on ${host})`,
+    ];
     return `the cluster ${clusterId}${at ?? ""}${by ?? ""}`;
 }

@@ -11,13 +11,7 @@ import {
     type Catalogue,
     type StoredSnapshot,
 } from "./catalogue";
-import {
-    findClusterToPrune,
-    groupByCluster,
-    hasCommonNode,
-    selectDispensable,
-    type Cluster,
-} from "./clusters";
+import { findClusterToPrune, groupByCluster, listOwn, selectDispensable } from "./clusters";
 
 const MAX_NAMES = 3;
 
@@ -55,24 +49,6 @@ export function selectExpired(
 }
 
 /**
- * Lists the snapshots that the same job has saved: under its name, or else at its address. The cluster may have more,
- * because a server that was restored from a later backup, and has the original's nodes' names, continues it perfectly.
- */
-function listOwn(
-    { snapshots, newest }: Cluster,
-    savedBy = newest.manifest.savedBy,
-): readonly StoredSnapshot[] {
-    return snapshots.filter((snapshot) => {
-        const { address, savedBy: name } = snapshot.manifest;
-        if (name !== undefined || savedBy !== undefined) return name === savedBy;
-        if (snapshot.nodes === undefined) return false;
-        return (
-            address === newest.manifest.address || (address === undefined && hasCommonNode(snapshot, newest))
-        );
-    });
-}
-
-/**
  * Selects what to delete of one cluster. An orphan is deleted only if it is older than the
  * newest `keepLast` snapshots, because a newer one may belong to a save that finished during the listing.
  * @throws PortcullisError `InvalidConfiguration`
@@ -91,7 +67,7 @@ export function selectForPruning(
     }
     const clusters = groupByCluster(good);
     const { cluster, notice } = findClusterToPrune(clusters, savedBy);
-    const own = cluster === undefined ? [] : listOwn(cluster, savedBy);
+    const own = cluster === undefined ? [] : listOwn(cluster);
     const dropped = selectDispensable(clusters, selectExpired(own, keepLast));
     const oldestRetained = cluster && (good[keepLast - 1] ?? good.at(-1));
     const isOwn = new Set(own);
@@ -101,7 +77,7 @@ export function selectForPruning(
     const reason = `Prune leaves ${joinNamesTruncated(
         spared.map(({ id }) => id),
         MAX_NAMES,
-    )}, which may be another server's: the name, the address or the nodes differ, or a restore came in between. If you need them no longer, delete their objects from the bucket.`;
+    )}, which may be another server's: another job or a release up to 0.6.0 saved them, the nodes differ, or a restore came in between. If you need them no longer, delete their objects from the bucket.`;
     return {
         notice: notice ?? (spared.length === 0 ? undefined : reason),
         keep: good.filter((snapshot) => !dropped.has(snapshot)),

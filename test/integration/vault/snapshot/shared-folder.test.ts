@@ -173,7 +173,7 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
                 const { out } = await run("save", server, { PORTCULLIS_SNAPSHOT_PREFIX });
                 ids.push(savedSchema.parse(JSON.parse(out)).manifest.id);
             }
-            const newFields = new Set(["address", "nodes", "previous"]);
+            const newFields = new Set(["address", "host", "nodes", "previous"]);
             for (const id of ids.slice(0, -1)) {
                 const key = manifestKey({ ...LOCATION, prefix: PORTCULLIS_SNAPSHOT_PREFIX }, id);
                 const old: unknown = JSON.parse((await store.getText(key)) ?? "", (name, value: unknown) =>
@@ -183,7 +183,9 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             }
             const { code, err } = await run("prune --keep-last 1 --prefix old/");
             assert.equal(code, 0, err);
-            assert.deepEqual(await listIds("list --prefix old/"), [ids[0], ids[1], ids[4]]);
+            assert.deepEqual(await listIds("list --prefix old/"), ids);
+            const restore = await run("restore latest --confirm main --prefix old/", production);
+            assert.match(restore.err, new RegExp(`2 clusters.*${ids[4]} of .*${ids[1]} of `, "s"));
         });
     });
 }

@@ -34,7 +34,13 @@ describe("snapshots of a bucket", function () {
     const putSnapshot = async (id: string): Promise<void> => {
         const { savedAt = new Date(0), index = 0 } = parseSnapshotId(id) ?? {};
         await put(`vault/main/${id}.snap`);
-        const manifest = Buffer.from(JSON.stringify(buildManifest("main", savedAt, index)));
+        const manifest = Buffer.from(
+            JSON.stringify({
+                ...buildManifest("main", savedAt, index),
+                address: "https://main",
+                nodes: ["1@main"],
+            }),
+        );
         await s3Call(moto.url, "PUT", `/${BUCKET}/vault/main/${id}.snap.json`, manifest);
     };
     const run = (...args: readonly string[]): Promise<SnapshotRun> =>

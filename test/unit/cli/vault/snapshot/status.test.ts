@@ -9,8 +9,8 @@ import { fillFolder, idOf, PROD, recordDrill, STAGING } from "../../../workloads
 
 const savedBy = "backup-project-prod";
 const ORIGINS = {
-    o: { clusterId: "prod" },
-    z: { clusterId: "staging" },
+    o: { clusterId: "prod", isOld: true },
+    z: { clusterId: "staging", isOld: true },
     P: { ...PROD, savedBy },
     N: { ...PROD, savedBy, clusterId: "new" },
     S: { ...STAGING, savedBy: "backup-project-staging" },

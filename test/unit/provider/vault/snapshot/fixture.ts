@@ -84,6 +84,7 @@ export class MemoryStore implements ObjectStore {
             id: formatSnapshotId(savedAt, 42),
             cluster: "vault",
             clusterId: "own",
+            address: "https://vault.example.com",
             serverVersion: "2.6.2",
             size: archive.length,
             sha256: createHash("sha256").update(archive).digest("hex"),

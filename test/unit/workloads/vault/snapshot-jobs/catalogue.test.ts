@@ -17,7 +17,7 @@ import {
     snapshotKey,
 } from "../../../../../provider/vault/snapshot/names";
 
-const ORIGIN = { savedBy: "main", nodes: ["1@main"] };
+const ORIGIN = { savedBy: "main", address: "https://main", nodes: ["1@main"] };
 const PLACE = { prefix: "vault/", cluster: "main" };
 const seconds = fc.integer({ min: 0, max: 4_000_000_000 }).map((each) => new Date(each * 1_000));
 

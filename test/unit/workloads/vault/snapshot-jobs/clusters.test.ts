@@ -27,6 +27,8 @@ const ORIGINS = {
     // Such a server with the names of production's nodes, which looks like production through a tunnel.
     j: { ...PROD, address: STAGING.address },
     J: { ...PROD, savedBy: "staging" },
+    // The same at production's address too, as in a second installation of one chart. Another machine saves it.
+    i: { ...PROD, host: "elsewhere" },
     // Staging in another Kubernetes cluster: with production's address, and then with its nodes' names too.
     a: { ...CLONE, address: PROD.address },
     w: { ...CLONE, address: PROD.address, nodes: PROD.nodes },
@@ -67,16 +69,24 @@ describe("prune", () => {
         ["the original's, beside a cluster that was restored from it", "PCPC", "staging", [1, 3, 4]],
         ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
         ["all of a restored cluster that an old release saves", "PkkP", "prod", [2, 3, 4]],
-        ["the original's, if an old release saved the restored server last", "ookkcc", undefined, [1, 2, 6]],
+        [
+            "the original's, if an old release saved the restored server last",
+            "ookkcc",
+            undefined,
+            [1, 2, 3, 4, 6],
+        ],
         ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 2, 3, 4, 5]],
         ["old manifests of other nodes, although it names their last", "oouu", undefined, [1, 2, 3, 4]],
         ["the original's, beside a restored server at the same address", "ppaa", undefined, [1, 2, 4]],
         ["the original's, beside one that was restored from a later backup", "pphaa", undefined, [1, 2, 5]],
-        ["the original's, beside such a twin at another address", "ppjj", undefined, [1, 2, 4]],
+        ["the original's, beside such a twin at another address", "ppjj", undefined, [1, 2, 3, 4]],
+        ["the original's, beside such a twin at its own address", "ppii", undefined, [1, 2, 3, 4]],
+        ["the original's old manifests, beside such a twin", "ooii", undefined, [1, 2, 4]],
+        ["what somebody saved by hand in between, and the link to it", "ppptppp", undefined, [3, 4, 5, 7]],
         ["the original's, beside such a twin with a name", "ppJJ", "staging", [1, 2, 4]],
         ["the original's old manifests, beside such a twin with a name", "ooJJ", "staging", [1, 2, 4]],
         ["its own newest, although such a twin has saved since", "PPjj", "prod", [2, 3, 4]],
-        ["none of its old manifests, without a name", "oopp", undefined, [4]],
+        ["old manifests, which do not say whose they are", "ooo", undefined, [1, 2, 3]],
         ["the original's, beside one that has no canary either", "ppbb", undefined, [1, 2, 4]],
         ["the original's, beside one that has its nodes' names too", "ppwww", undefined, [1, 2, 3, 5]],
         ["the original's, beside one that only its Raft term gives away", "ppee", undefined, [1, 2, 4]],
@@ -140,7 +150,6 @@ describe("prune", () => {
 
     test("keeps old manifests whose archives it cannot read, names them, and still restores", async () => {
         const store = await fill("oopp");
-        const { get } = store;
         store.get = async function* () {
             yield await Promise.reject(new Error("denied"));
         };
@@ -148,16 +157,12 @@ describe("prune", () => {
         expect(notice).toContain(`${idOf(2)} and ${idOf(1)}`);
         expect(await listDays(store)).toEqual([1, 2, 3, 4]);
         expect((await findSnapshot(store, LOCATION, "latest")).manifest.id).toBe(idOf(4));
-        store.get = get;
-        expect((await pruneSnapshots(store, LOCATION, 1)).notice).toBeUndefined();
-        expect(await listDays(store)).toEqual([4]);
     });
 
     test("does not take a damaged archive for a link between two clusters", async () => {
         const store = await fill("ookkc");
         store.objects.get(`vault/${idOf(3)}.snap`)?.fill(0);
-        await pruneSnapshots(store, LOCATION, 1);
-        expect(await listDays(store)).toEqual([1, 2, 3, 5]);
+        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow("2 clusters");
     });
 
     test.each<[string, Record<number, "passed" | "failed">, number[]]>([
@@ -221,18 +226,18 @@ describe("prune", () => {
 });
 
 describe("latest", () => {
-    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "pu", "ok"])(
+    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "pu", "ok", "pj", "pi", "pJ", "Pi", "pt"])(
         "is refused for a restore after %s",
         async (history) => {
             const store = await fill(history);
             await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
-                new RegExp(`${idOf(2)} of the cluster .*; ${idOf(1)} of the cluster prod`),
+                new RegExp(`${idOf(2)} of the cluster .* and ${idOf(1)} of the cluster prod`),
             );
             expect((await findSnapshot(store, LOCATION, idOf(1))).manifest.clusterId).toBe("prod");
         },
     );
 
-    test.each(["opt", "Ptp", "pmU", "tmu", "ooU"])(
+    test.each(["oop", "PtP", "ptp", "pmu", "ooU"])(
         "is the one cluster's newest after %s",
         async (history) => {
             expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
@@ -242,6 +247,16 @@ describe("latest", () => {
     test("is the newest after a restore in place, but not if both servers go on saving", async () => {
         expect((await findSnapshot(await fill("ppww"), LOCATION, "latest")).manifest.id).toBe(idOf(4));
         await expect(findSnapshot(await fill("ppwpw"), LOCATION, "latest")).rejects.toThrow("2 clusters");
+    });
+
+    test("is refused after a twin was restored again from the original's later backup", async () => {
+        await expect(
+            findSnapshot(
+                await fillFolder("ipi", { ...ORIGINS, p: { ...PROD, previous: "" } }),
+                LOCATION,
+                "latest",
+            ),
+        ).rejects.toThrow("2 clusters");
     });
 
     test("is the later of two overlapping saves, although the earlier one ended last", async () => {
@@ -268,6 +283,7 @@ describe("latest", () => {
         ["PSS", "prod", 1, 0],
         ["PCC", "prod", 1, 0],
         ["oSS", "prod", 1, 0],
+        ["Pii", "prod", 1, 0],
         ["PPN", "prod", 3, 1],
         ["ppn", undefined, 3, 1],
         ["oon", undefined, 3, 1],
@@ -276,9 +292,12 @@ describe("latest", () => {
         expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
     });
 
-    test.each(["ps", "pc", "PC", "oz", "pnpn"])("to check is refused after %s", async (history) => {
-        await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
-    });
+    test.each(["ps", "pc", "PC", "oz", "pnpn", "ppii", "ppjj"])(
+        "to check is refused after %s",
+        async (history) => {
+            await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
+        },
+    );
 
     test.each(["SS", "ss"])("to check is never another backup's, after %s", async (history) => {
         await expect(findToCheck(await fill(history), "prod")).rejects.toThrow("that prod saved");
@@ -303,6 +322,15 @@ describe("the copy", () => {
         await copy(await fill("ppnnnn"), target, 1);
         expect(await listDays(target)).toEqual([2, 6]);
     });
+
+    test.each(["ppii", "ppjj", "ppJJ"])(
+        "gets the original's newest beside a twin's, after %s",
+        async (history) => {
+            const target = new MemoryStore();
+            await copy(await fill(history), target, 1);
+            expect(await listDays(target)).toEqual([2, 4]);
+        },
+    );
 
     test("gets a snapshot that is older than another cluster's copy", async () => {
         const [source, target] = [await fill("ps"), await fill("ps")];

@@ -10,7 +10,7 @@ const toTime = (letter: string) => new Date(letter.charCodeAt(0) * 1_000);
 const toSnapshots = (ids: string, written: Record<string, string> = {}): StoredSnapshot[] =>
     ids.split("").map((id) => {
         const times = { savedAt: toTime(id), lastModified: toTime(written[id] ?? id) };
-        const manifest = buildManifest("main", times.savedAt, 1);
+        const manifest = { ...buildManifest("main", times.savedAt, 1), address: "https://main" };
         return {
             id,
             key: id,
