@@ -4,7 +4,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { listClauses } from "../../provider/shared/iam-statements";
 import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
 import type { ReadValue } from "../shared/access/setting-values";
-import { valueIfKnown } from "../shared/arguments/plain-values";
 import type { PolicyDocument } from "../shared/iam-policies";
 
 export interface WorkloadRole {
@@ -23,15 +22,13 @@ const readAccounts: ReadValue = (policy) => ({
 
 export function compareRole(
     read: ReadChild,
-    { role, trustPolicy }: WorkloadRole,
+    { trustPolicy }: WorkloadRole,
     boundary: pulumi.Input<string> | undefined,
     [suffix, argument, may]: readonly [suffix: string, argument: string, may: string],
 ): Setting[] {
     const trusted = read(suffix, "assumeRolePolicy") ?? { value: {} };
-    const accounts: Setting = [argument, trusted, trustPolicy, { read: readAccounts, may, isDerived: true }];
-    const last = read(suffix, "permissionsBoundary");
-    if ((last?.value ?? "") === "") return [accounts];
-    // Without the argument, a transformation of the program may still set the boundary.
-    const planned = boundary ?? valueIfKnown(role.permissionsBoundary).then((arn) => arn ?? "");
-    return [accounts, ["permissionsBoundary", last, planned, BOUNDARY]];
+    return [
+        [argument, trusted, trustPolicy, { read: readAccounts, may, isDerived: true }],
+        ["permissionsBoundary", read(suffix, "permissionsBoundary"), boundary, BOUNDARY],
+    ];
 }

@@ -4,11 +4,9 @@ import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subje
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
-import type { ReviewRequest } from "../../../provider/shared/access/review";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { readStoredAccess } from "../../shared/access/stored-access";
 import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -157,12 +155,12 @@ export function declareSignIn(
         ),
         listPeople: listSamlRoles,
         peopleFix: `keep the role's old name in ${nameArgument("formerNames")}, and its old session names or source identities beside the new ones, until people have signed in with those. For another ${nameArgument("path")}, or a first source identity, add a role with another name`,
-        listOpenings: (change, children) => [
+        listOpenings: (change, { children, isOutdated }) => [
             ...listOpenings(change),
             findLostGuard(args, children),
-            findLostSessionName(change, children),
+            findLostSessionName(isOutdated ? change.deployed : [], change.planned),
         ],
-        listSettings: (_read, { children }) => [
+        listSettings: () => (_read, children) => [
             args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
             ...listRoleSettings([...managed.values()], args.tags, children),
             compareGuard(args, children),
@@ -227,10 +225,7 @@ function findLostGuard({ guard }: FederationSettings, children: readonly Deploye
 }
 
 /** Up to release 0.6.0, `portcullis credentials` also tried this session name, which no trust policy shows. */
-function findLostSessionName(
-    { deployed, planned }: ReviewRequest,
-    children: readonly DeployedChild[],
-): Removal {
+function findLostSessionName(deployed: readonly Gate[], planned: readonly Gate[]): Removal {
     const listNames = (gates: readonly Gate[]) =>
         gates
             .flatMap(({ entries }) => entries.filter(({ conditions }) => conditions.clientId))
@@ -238,7 +233,7 @@ function findLostSessionName(
                 readCondition(role),
                 readCondition(sessionName),
             ]);
-    const before = readStoredAccess(children, undefined).isOutdated ? listNames(deployed) : [];
+    const before = listNames(deployed);
     const isNew = (way: unknown): boolean => !before.some((each) => String(each) === String(way));
     const roles = before
         .filter(([, name]) => name === "portcullis")

@@ -75,7 +75,7 @@ export class HsmCluster extends GateComponent {
                 certificate: signed?.cluster ?? "",
                 isValid: inputs.gate(true),
             },
-            listSettings: (_read, { children }) => [
+            listSettings: () => (_read, children) => [
                 compareKeyStore(children, stage === "active" && settings.customKeyStore !== undefined),
             ],
             describe: ({ clients, certificate }) =>

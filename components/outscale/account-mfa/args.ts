@@ -39,7 +39,7 @@ export interface MadeAuthorityArgs {
      *
      * @remedy Give { path: "authority-{generation}.pem", passphraseVariable: "KEY_PASSPHRASE" }, or leave it out.
      */
-    privateKeyFile?: { path: string; passphraseVariable: string };
+    privateKeyFile?: KeyFileArgs;
     /**
      * The current generation's number. Raise it by one to rotate to a new key. The previous generation stays accepted,
      * so that clients can switch over; any older generation is dropped. Default: 1.
@@ -57,8 +57,6 @@ export interface GivenAuthorityArgs {
     /**
      * Self-signed certificates, one PEM each, by a label of your own. All are accepted. To rotate, add the new one, and
      * later remove the old one.
-     *
-     * @eventual
      */
     certificates: Record<string, pulumi.Input<string>>;
     /**

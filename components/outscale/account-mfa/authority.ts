@@ -66,7 +66,7 @@ function createGenerations(
         const isIssuing = index === 0;
         const keyFile = privateKeyFile && {
             ...privateKeyFile,
-            path: privateKeyFile.path.replaceAll("{generation}", label),
+            path: pulumi.output(privateKeyFile.path).apply((path) => path.replaceAll("{generation}", label)),
         };
         const inputs = {
             ...subject,

@@ -142,7 +142,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
     for (const result of results) report(result, parent);
-    reportGains(context, settings.all);
+    reportGains(context, settings);
     if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
     report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
 

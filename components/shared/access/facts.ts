@@ -14,13 +14,7 @@ import type { DeployedChild } from "../state/find-deployment";
 import type { LockoutArgs } from "./args";
 import type { AccessAttempt, Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
-import {
-    compareSettings,
-    createChildReader,
-    type Comparisons,
-    type ListSettings,
-    type ReadChild,
-} from "./gains";
+import { compareSettings, type Comparisons, type ListSettings } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
 import { readStoredAccess, type StoredAccess } from "./stored-access";
@@ -42,16 +36,13 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     /** Tells how Pulumi itself gets in. Default: the component cannot know. */
     readonly deployer?: DeployerLookup;
     /** Lists the other arguments that can give more, or that clients rely on. */
-    readonly listSettings: (
-        read: ReadChild,
-        stored: StoredAccess,
-    ) => ReturnType<ListSettings> | Promise<ReturnType<ListSettings>>;
+    readonly listSettings: (stored: StoredAccess) => ListSettings | Promise<ListSettings>;
     /** Names those who are protected without an item in `protect`. Default: nobody. */
     readonly listPeople?: ListPeople;
     /** Completes "To fix it:" if some of them are locked out. Default: the gate's own advice. */
     readonly peopleFix?: string;
     /** Lists what the change opens to strangers, and the protections that it ends. Default: nothing. */
-    readonly listOpenings?: (change: ReviewRequest, children: readonly DeployedChild[]) => readonly Removal[];
+    readonly listOpenings?: (change: ReviewRequest, stored: StoredAccess) => readonly Removal[];
     /**
      * Describes the gates. It must leave out each entry that depends on an `UNKNOWN` input, and name that argument in
      * the gate's `unknown`. If there are secrets, it is called again with `UNKNOWN` in their place.
@@ -161,9 +152,9 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             allowLockout: args.allowLockout,
             now: new Date(),
         };
-        const list = await declaration.listSettings(createChildReader(children), stored);
-        const settings = compareSettings(list, context.parent, stored.settings);
-        const openings = declaration.listOpenings?.(change, children) ?? [];
+        const list = await declaration.listSettings(stored);
+        const settings = compareSettings(context, list, children, stored.settings);
+        const openings = declaration.listOpenings?.(change, stored) ?? [];
         const { swaps } = await settings.early;
         return {
             change: { ...change, removals: [...(description.removals ?? []), ...swaps, ...openings] },

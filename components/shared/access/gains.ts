@@ -2,6 +2,7 @@
  * Compares the settings that no entry of a gate shows, such as a session's length, with the deployed objects. It prints
  * the gains, and refuses to replace in one step all that clients rely on (docs/adr/0089).
  */
+import { isDeepStrictEqual } from "node:util";
 import { keepRunning } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
@@ -23,6 +24,7 @@ import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
+import { readPlannedChildren } from "../state/planned-children";
 import { report } from "../warn";
 import { resolvePlanned } from "../arguments/planned-values";
 import { readText, readValidAuthorities, type ReadValue } from "./setting-values";
@@ -45,6 +47,8 @@ export interface Deployed {
     /** `UNKNOWN` if it cannot be read. */
     readonly value: unknown;
     readonly isSecret?: boolean | undefined;
+    /** The type of the child that has the value. With it, a gain is found from that child's planned value. */
+    readonly childType?: string | undefined;
 }
 
 /** Returns a part of the outputs of the child with this suffix, or undefined if no such child is deployed. */
@@ -53,6 +57,7 @@ export type ReadChild = (
     path: string,
     convert?: (part: unknown) => unknown,
 ) => Deployed | undefined;
+/** It is called with the deployed children, and again with the planned ones. */
 export type ListSettings = (
     read: ReadChild,
     children: readonly DeployedChild[],
@@ -74,7 +79,7 @@ export function createChildReader(children: readonly DeployedChild[]): ReadChild
         if (child === undefined) return undefined;
         const part = readField(child.outputs, path);
         const isSecret = child.secretNames?.includes(output);
-        return { value: part === UNKNOWN ? part : convert(part), isSecret };
+        return { value: hasUnknown(part) ? UNKNOWN : convert(part), isSecret, childType: child.type };
     };
 }
 
@@ -90,21 +95,27 @@ export function readField(value: unknown, path: string): unknown {
 export interface Comparisons {
     /** What the grants wait for: the settings that can be a swap. */
     readonly early: Promise<Required<Comparison>>;
+    /** By the arguments alone, because children wait for the verdict. */
     readonly all: Promise<Required<Comparison>>;
+    /** Compares with the children as this run leaves them. Call it once they are declared, and let none wait for it. */
+    readonly findGains: () => Promise<Comparison>;
     /** What the record keeps. Undefined if a preview does not know all of it. */
     readonly toRecord: Promise<History["settings"] | undefined>;
 }
 
 /** Resolves each planned value once, and only if it is recorded or its change can matter. */
 export function compareSettings(
-    list: ReturnType<ListSettings>,
-    parent: Context["parent"],
+    context: Pick<Context, "name" | "parent">,
+    list: ListSettings,
+    children: readonly DeployedChild[],
     recorded: History["settings"] = {},
 ): Comparisons {
+    const listByKey = (some: readonly DeployedChild[]) => indexSettings(list(createChildReader(some), some));
     const early: Promise<Comparison>[] = [];
-    const all: Promise<Comparison>[] = [];
+    const all: ((planned?: ReadonlyMap<string, Setting>) => Promise<Comparison>)[] = [];
     const kept: Promise<readonly [string, Resolved]>[] = [];
-    for (const [argument, deployed, planned, effect] of list.filter((each) => typeof each === "object")) {
+    const types = new Set<string>();
+    for (const [key, [argument, deployed, planned, effect]] of listByKey(children)) {
         const last =
             deployed === "recorded" ? recorded[argument] : deployed && readValue(effect.read, deployed);
         const matters = last === UNKNOWN || (last !== undefined && canMatter(effect, last));
@@ -112,20 +123,25 @@ export function compareSettings(
         const next = resolvePlanned(planned).then(({ all: value, hasSecrets }) =>
             readValue(effect.read, {
                 value,
-                isSecret: hasSecrets || quotesSecret(value, getUnwrappedSecrets(parent)),
+                isSecret: hasSecrets || quotesSecret(value, getUnwrappedSecrets(context.parent)),
             }),
         );
         if (deployed === "recorded") kept.push(next.then((value) => [argument, value]));
         if (!matters) continue;
-        const compared = next.then((value) =>
-            value ? compareValues(argument, effect, ifKnown(last), ifKnown(value)) : {},
-        );
-        all.push(compared);
-        if (effect.fix !== undefined && (effect.isLate !== true || isPlain(planned))) early.push(compared);
+        const type = typeof deployed === "object" ? deployed.childType : undefined;
+        if (type !== undefined) types.add(type);
+        const compare = async (ofChildren?: ReadonlyMap<string, Setting>): Promise<Comparison> => {
+            const child = ofChildren?.get(key)?.[1];
+            const isSameType = type !== undefined && typeof child === "object" && child.childType === type;
+            const value = preferChild(await next, isSameType ? readValue(effect.read, child) : undefined);
+            return value ? compareValues(argument, effect, ifKnown(last), ifKnown(value)) : {};
+        };
+        all.push(compare);
+        if (effect.fix !== undefined && (effect.isLate !== true || isPlain(planned))) early.push(compare());
     }
-    const comparisons = {
+    const promises = {
         early: Promise.all(early).then(mergeComparisons),
-        all: Promise.all(all).then(mergeComparisons),
+        all: Promise.all(all.map((compare) => compare())).then(mergeComparisons),
         toRecord: Promise.all(kept).then((pairs) =>
             hasUnknown(pairs)
                 ? undefined
@@ -135,8 +151,34 @@ export function compareSettings(
         ),
     };
     // Avoid an unhandled rejection: whoever waits for one reports its failure.
-    for (const promise of Object.values(comparisons)) promise.catch(() => undefined);
-    return comparisons;
+    for (const promise of Object.values(promises)) promise.catch(() => undefined);
+    const findGains = async (): Promise<Comparison> => {
+        const others = children.filter(({ type }) => !types.has(type));
+        const planned = await Promise.all(
+            [...types].map((type) => readPlannedChildren(context, type, children)),
+        )
+            .then((lists) => listByKey([...lists.flat(), ...others]))
+            // A child that is refused or has failed shows nothing, so the arguments count.
+            .catch(() => undefined);
+        return mergeComparisons(await Promise.all(all.map((compare) => compare(planned))));
+    };
+    return { ...promises, findGains };
+}
+
+/** One argument may have several settings, which keep their order. */
+function indexSettings(list: ReturnType<ListSettings>): ReadonlyMap<string, Setting> {
+    const settings = list.filter((each) => typeof each === "object");
+    const groups = groupBy(settings, ([argument, , , { may }]) => `${argument} ${may}`);
+    return new Map(
+        [...groups].flatMap(([key, same]) => same.map((each, index) => [`${key} ${index}`, each])),
+    );
+}
+
+/** The argument counts if the child's value is unknown, or the same: an output may be secret for another of its parts. */
+function preferChild(argument: Resolved, child: Resolved): Resolved {
+    if (typeof argument !== "object" || typeof child !== "object") return argument;
+    if (isDeepStrictEqual(child.value, argument.value)) return argument;
+    return { ...child, isSecret: child.isSecret === true || argument.isSecret === true };
 }
 
 type Resolved = SettingValue | typeof UNKNOWN | undefined;
@@ -153,13 +195,11 @@ function ifKnown(value: Resolved): SettingValue | undefined {
 
 /** Compares the settings of a component that is no gate. A first deployment has nothing to compare with. */
 export async function compareWithChildren(
-    { parent, readChildren }: Pick<Context, "parent" | "readChildren">,
+    context: Pick<Context, "name" | "parent" | "readChildren">,
     list: ListSettings,
-): Promise<Comparison> {
-    const children = await readChildren();
-    return children.length === 0
-        ? {}
-        : compareSettings(list(createChildReader(children), children), parent).all;
+): Promise<Comparisons> {
+    const children = await context.readChildren();
+    return compareSettings(context, children.length === 0 ? () => [] : list, children);
 }
 
 /**
@@ -168,12 +208,12 @@ export async function compareWithChildren(
  */
 export function refuseSwaps(
     { parent, guard }: Pick<Context, "parent" | "guard">,
-    comparison: Promise<Comparison>,
+    comparisons: Promise<Comparisons>,
     allowLockout: string | undefined,
     isPartial = false,
 ): Promise<void> {
     return guard(async () => {
-        const { swaps: removals, isUndecided = false } = await comparison;
+        const { swaps: removals, isUndecided } = await (await comparisons).all;
         const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
         const { refusal, results } = reviewAccess({ ...change, isPartial: isPartial || isUndecided });
         if (refusal !== undefined) throw refusal;
@@ -184,13 +224,19 @@ export function refuseSwaps(
 /** Prints one table. A failed comparison refuses nothing here, but must not pass for one that found no gain. */
 export function reportGains(
     { kind, name, parent }: Pick<Context, "kind" | "name" | "parent">,
-    ...comparisons: readonly Promise<Comparison>[]
+    ...comparisons: readonly (Comparisons | Promise<Comparisons>)[]
 ): void {
     const title = nameComponent(kind, name);
     const toUnknown = (error: unknown): Comparison => ({
         unknown: [`every gain, because the comparison failed (${String(error)})`],
     });
-    const settled = Promise.all(comparisons.map((each) => each.catch(toUnknown)));
+    const settled = Promise.all(
+        comparisons.map((each) =>
+            Promise.resolve(each)
+                .then(({ findGains }) => findGains())
+                .catch(toUnknown),
+        ),
+    );
     keepRunning(async () => {
         const { gains, unknown } = mergeComparisons(await settled);
         report(describeGains(title, gains, unknown), parent);

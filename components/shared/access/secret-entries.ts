@@ -1,39 +1,45 @@
-/** Marks the entries of gates that are derived from secrets, so that no table shows them. */
+/** Marks the entries and the rights that were derived from secrets, so that no table shows them. */
 import {
     formatHow,
+    mapEntries,
     markSecretEntries,
     type Access,
     type Entry,
     type Gate,
 } from "../../../provider/shared/access/gate";
-import { identifyRole } from "../../../provider/shared/access/rights";
+import { identifyRole, type Role } from "../../../provider/shared/access/rights";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 
-/** Marks the entries of `complete` that are missing from `nonSecret`, which was described without the secrets. */
+/** Marks what `complete` has, and `nonSecret` lacks because it was described without the secrets. */
 export function markSecrets(complete: Access, nonSecret: Access): Access {
-    const identify = ({ role, ...entry }: Entry): string => canonicalJson([entry, identifyRole(role)]);
-    return { ...complete, gates: markDifferences(complete.gates, nonSecret.gates, identify) };
+    const identify = ({ role: _role, hasAllRights: _all, isSecret: _secret, ...caller }: Entry): string =>
+        canonicalJson(caller);
+    const known = new Map(listNonSecret(nonSecret.gates).map((entry) => [identify(entry), entry]));
+    // The entries of one role must go on sharing one object.
+    const roles = new Map<Role, Role>();
+    const mark = (entry: Entry): Entry => {
+        const [plain, { role }] = [known.get(identify(entry)), entry];
+        if (plain && identifyRole(plain.role) === identifyRole(role)) return entry;
+        if (plain === undefined || role === undefined) return { ...entry, isSecret: true };
+        const { rights = [], limits = [] } = plain.role ?? {};
+        const marked = roles.get(role) ?? { ...role, nonSecret: { rights, limits } };
+        roles.set(role, marked);
+        return { ...entry, isSecret: true, role: marked };
+    };
+    return { ...complete, gates: mapEntries(complete.gates, mark) };
 }
 
 /** A revision may rebuild entries from the deployed children, which do not show what was secret. */
 export function inheritSecrecy(revised: readonly Gate[], recorded: readonly Gate[]): readonly Gate[] {
+    const identify = (entry: Entry): string => canonicalJson([entry.who, formatHow(entry), entry.conditions]);
     return revised.flatMap((gate) => {
         const original = recorded.find(({ id }) => id === gate.id);
-        return original?.entries.some(({ isSecret }) => isSecret)
-            ? markDifferences([gate], [original], (entry) =>
-                  canonicalJson([entry.who, formatHow(entry), entry.conditions]),
-              )
-            : gate;
+        if (original?.entries.some(({ isSecret }) => isSecret) !== true) return gate;
+        const known = new Set(listNonSecret([original]).map(identify));
+        return markSecretEntries([gate], (entry) => !known.has(identify(entry)));
     });
 }
 
-function markDifferences(
-    gates: readonly Gate[],
-    others: readonly Gate[],
-    identify: (entry: Entry) => string,
-): Gate[] {
-    const known = new Set(
-        others.flatMap(({ entries }) => entries.filter(({ isSecret }) => isSecret !== true).map(identify)),
-    );
-    return markSecretEntries(gates, (entry) => !known.has(identify(entry)));
+export function listNonSecret(gates: readonly Gate[]): Entry[] {
+    return gates.flatMap(({ entries }) => entries.filter(({ isSecret }) => isSecret !== true));
 }

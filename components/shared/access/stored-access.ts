@@ -12,6 +12,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import type { Baseline } from "./attempt";
+import { markSecrets } from "./secret-entries";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 
 export interface RecordContent {
@@ -44,10 +45,11 @@ export function readStoredAccess(
     const attempted = children.length === 0 ? (attempt?.secretGates ?? attempt?.gates)?.planned : undefined;
     const recordedNumber = record?.attempt ?? 0;
     const childIds = new Set(children.map(identifyChild));
-    const recorded = (record?.secretAccess ?? record?.access)?.gates ?? attempted;
+    // Records of releases up to 0.6.0 do not tell a secret right from a secret caller.
+    const access = record?.secretAccess ? markSecrets(record.secretAccess, record.access) : record?.access;
     return {
         record: record?.history && { ...record, history: canonicalJson(record.history) },
-        recorded,
+        recorded: access?.gates ?? attempted,
         isOutdated: record
             ? record.history === undefined || record.history.previous !== undefined
             : attempt === undefined,

@@ -168,7 +168,7 @@ export function listSigningSettings(
     { rules }: CertificatesConfig,
     boundary: unknown,
 ): (Setting | false)[] {
-    const role = children.find((child) => readVaultRole(child).length > 0)?.suffix;
+    const [role] = children.flatMap((child) => (readVaultRole(child).length > 0 ? child.suffix : [])).sort();
     const readRule = (ofSigner: string, ofRole: string, convert?: (part: unknown) => unknown) =>
         read("signer-function", `environment.variables.${SETTINGS_VARIABLE}.${ofSigner}`) ??
         (role === undefined ? undefined : read(role, ofRole, convert));

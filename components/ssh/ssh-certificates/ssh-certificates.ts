@@ -99,7 +99,7 @@ export class SshCertificates extends GateComponent {
                 sourceAddresses,
                 tag: workerTag,
             },
-            listSettings: (read, { children }) =>
+            listSettings: () => (read, children) =>
                 listSigningSettings(read, children, config, parsed.permissionsBoundary),
             describe: (planned) => describeAccess(name, config, planned),
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),

@@ -81,7 +81,7 @@ export class SshKeyRotation extends GateComponent {
                 keyOptions,
                 tag,
             },
-            listSettings: (read) => listRotationSettings(read, config),
+            listSettings: () => (read) => listRotationSettings(read, config),
             describe: (planned) => describeAccess(name, config.user, planned),
             readDeployed: ({ recorded, children, planned }) =>
                 reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),

@@ -1,6 +1,7 @@
 /** Describes VaultAccess's two gates: the people who sign in by OpenID Connect, and the workloads that do by JWT. */
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
+import type { GateChange } from "../../../provider/shared/access/compare";
 import {
     mapEntries,
     readCondition,
@@ -206,6 +207,16 @@ export function findLostMfa({ people }: AccessSettings, deployed: readonly Gate[
     };
 }
 
-export function listAdministratorGroups({ who, conditions, hasAllRights }: Entry): readonly string[] {
-    return hasAllRights === true && conditions.group !== undefined ? [who] : [];
+/**
+ * Names the identity provider's groups, and not their labels. Nothing tells a renamed group from one that goes beside
+ * one that comes, so a new administrators' group also stands for those that go.
+ */
+export function listAdministratorGroups(entry: Entry, { before, lost }: GateChange): readonly string[] {
+    const listGroups = (entries: readonly Entry[]): string[] =>
+        entries.flatMap(({ conditions, hasAllRights }) =>
+            hasAllRights === true ? (readCondition(conditions.group) ?? []) : [],
+        );
+    return listGroups([entry]).flatMap((group) =>
+        listGroups(before).includes(group) ? group : [group, ...listGroups(lost)],
+    );
 }

@@ -1,7 +1,10 @@
 /** Pairs what Vault verifies tokens with, and how long its own last, with the auth method at the same mount. */
+import { UNKNOWN } from "../../../provider/engine/resource";
 import { digestValue } from "../../../provider/shared/access/confirmation";
+import { readCondition } from "../../../provider/shared/access/gate";
 import { CA_BUNDLE, type ReadChild, type Setting } from "../../shared/access/gains";
-import { readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
+import { listNonSecret } from "../../shared/access/secret-entries";
+import { readAuthorities, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
 import type { StoredAccess } from "../../shared/access/stored-access";
 import type { VaultObjects } from "../ownership/reader";
 import { PEOPLE_GATE } from "./access";
@@ -10,12 +13,11 @@ import { parseSigningKeys } from "./public-keys";
 import { PEOPLE_ROLE, type AccessSettings } from "./settings";
 import { quoteArgument } from "../../../provider/shared/text/naming";
 
+const nameKey = (id: string): string => `the key ${id.slice(0, 8)}`;
 const readKeys: ReadValue = (texts = []) => ({
     value: [texts]
         .flat()
-        .flatMap((text) =>
-            parseSigningKeys(String(text), "publicKeys").map(({ id }) => `the key ${id.slice(0, 8)}`),
-        ),
+        .flatMap((text) => parseSigningKeys(String(text), "publicKeys").map(({ id }) => nameKey(id))),
 });
 const readSecret: ReadValue = (value) =>
     value === undefined ? undefined : { value: digestValue(value), isSecret: true };
@@ -39,15 +41,29 @@ const SECRET = {
 /** @param found the objects that the update takes over */
 export function listSignInSettings(
     read: ReadChild,
-    { children, recorded }: StoredAccess,
+    { children, recorded = [], settings }: StoredAccess,
     { people, clusters }: AccessSettings,
     clientSecret: unknown,
     found: VaultObjects,
 ): (Setting | false)[] {
     const readFound = (path: string, field: string) =>
         found[path] && { value: found[path][field] || undefined };
-    const readConfig = (mount: string, field: string) =>
-        read(`config-${mount}`, `dataJson.${field}`, (value) => value || undefined);
+    const conditions = listNonSecret(recorded).map((entry) => entry.conditions);
+    const nonSecret = new Set([
+        ...conditions.flatMap(({ issuer, key }) => [
+            readCondition(issuer),
+            nameKey(readCondition(key) ?? ""),
+        ]),
+        ...Object.values(settings).flatMap(({ value, isSecret }) => (isSecret === true ? [] : value)),
+    ]);
+    /** The provider marks a method's whole configuration as secret. The record tells which of its values are not. */
+    const readConfig = (mount: string, field: string, effect: Setting[3]) => {
+        const deployed = read(`config-${mount}`, `dataJson.${field}`, (value) => value || undefined);
+        if (deployed === undefined || deployed.value === UNKNOWN) return deployed;
+        const items = [effect.read(deployed.value)?.value].flat();
+        const isPlain = deployed.value === undefined || items.every((item) => nonSecret.has(item));
+        return isPlain ? { ...deployed, isSecret: false } : deployed;
+    };
     const planned = [people, ...clusters].map((each) => each?.mount);
     const going = listDeployedMounts(children).filter((mount) => !planned.includes(mount));
     /** A method that moves to a new mount is compared with one of its type that goes. */
@@ -56,7 +72,7 @@ export function listSignInSettings(
     const compareCa = (owner: string, mount: string, caBundle: unknown, mustStay: boolean): Setting => {
         const field = "oidc_discovery_ca_pem";
         const so = "Vault takes the issuer's keys from a server with another CA";
-        const deployed = readConfig(mount, field) ?? readFound(`auth/${mount}/config`, field);
+        const deployed = readConfig(mount, field, CA_BUNDLE) ?? readFound(`auth/${mount}/config`, field);
         return [
             `${owner}.caBundle`,
             deployed,
@@ -72,9 +88,9 @@ export function listSignInSettings(
     const ofClusters = clusters.flatMap(
         ({ label, mount, issuer, caBundle, publicKeys, roles }): Setting[] => {
             const [owner, former] = [`workloads["${label}"]`, findFormer(mount, "jwt")];
-            const keys = readConfig(mount, "jwt_validation_pubkeys");
+            const keys = readConfig(mount, "jwt_validation_pubkeys", KEYS);
             return [
-                [`${owner}.issuer`, readConfig(mount, "bound_issuer"), issuer, ISSUER],
+                [`${owner}.issuer`, readConfig(mount, "bound_issuer", ISSUER), issuer, ISSUER],
                 publicKeys === undefined
                     ? compareCa(owner, former, caBundle, keys !== undefined && keys.value === undefined)
                     : [`${owner}.publicKeys`, keys, publicKeys, KEYS],
@@ -84,14 +100,29 @@ export function listSignInSettings(
             ];
         },
     );
-    if (people === undefined) return ofClusters;
+    const authorities = [people, ...clusters].map(
+        (method): Setting | false =>
+            method?.caBundle !== undefined && [
+                `the CAs of auth/${method.mount}`,
+                "recorded",
+                method.caBundle,
+                { read: readAuthorities },
+            ],
+    );
+    if (people === undefined) return [...ofClusters, ...authorities];
     const former = findFormer(people.mount, "oidc");
     // Correcting a first deployment that failed is no lock-out.
-    const isUsed = recorded?.some(({ id }) => id === PEOPLE_GATE) === true;
+    const isUsed = recorded.some(({ id }) => id === PEOPLE_GATE);
     return [
         compareCa("oidc", former, people.caBundle, isUsed),
-        isUsed && ["oidc.clientSecret", readConfig(former, "oidc_client_secret"), clientSecret, SECRET],
+        isUsed && [
+            "oidc.clientSecret",
+            readConfig(former, "oidc_client_secret", SECRET),
+            clientSecret,
+            SECRET,
+        ],
         compareTtl("oidc", former, PEOPLE_ROLE, people.tokenTtl),
         ...ofClusters,
+        ...authorities,
     ];
 }

@@ -63,7 +63,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
             listPeople: listAdministratorGroups,
-            listSettings: (read, stored) =>
+            listSettings: (stored) => (read) =>
                 listSignInSettings(read, stored, settings, parsed.oidc?.clientSecret, reader.objects),
             listOpenings: (change) => [findLostMfa(settings, change.deployed)],
             describe: (inputs) => {

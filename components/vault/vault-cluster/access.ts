@@ -173,7 +173,7 @@ export function listClusterSettings(
         );
         const isSecret = rules.some(({ secretNames = [] }) => secretNames.length > 0);
         // Correcting a first deployment that failed is no lock-out.
-        return recorded && children.length > 0 ? { value, isSecret } : undefined;
+        return recorded && children.length > 0 ? { value, isSecret, childType: rules[0]?.type } : undefined;
     };
     const rootEnd = record?.access.expiries.at(-1)?.at;
     const hasExpired = rootEnd !== undefined && new Date(rootEnd) <= new Date();

@@ -184,7 +184,7 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
             authorities: pulumi.unsecret(pulumi.output(tls.authorities)),
         },
         deployer: createTunnelLookup(args.upgrades.address),
-        listSettings: (_read, stored) => listClusterSettings(args, stored),
+        listSettings: (stored) => (_read, children) => listClusterSettings(args, { ...stored, children }),
         describe: (inputs) => describeClusterAccess(name, inputs),
         readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };

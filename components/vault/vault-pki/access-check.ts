@@ -54,13 +54,19 @@ export function declareAppRoleAccess(
             found,
             isSecret: resolvePlanned([args.certManager, args.snapshot]).then((all) => all.hasSecrets),
         },
-        async listSettings(read, { record }) {
+        async listSettings({ record }) {
             // Without an issuer, which has an expiry, no client has used the role.
             const isUsed = issuer !== undefined && (record?.access.expiries.length ?? 0) > 0;
-            const lastRoot = (await hasUntrustedRoot) ? read("certificates", "certificates.root") : undefined;
-            return [
-                issuer && ["signed.root", lastRoot, issuer.parents.root, ROOT],
-                ...listRoleSettings(read, settings, { inputs: role, isUsed }, await found),
+            const [isUntrusted = false, objects] = await Promise.all([hasUntrustedRoot, found]);
+            return (read) => [
+                issuer &&
+                    isUntrusted && [
+                        "signed.root",
+                        read("certificates", "certificates.root"),
+                        issuer.parents.root,
+                        ROOT,
+                    ],
+                ...listRoleSettings(read, settings, { inputs: role, isUsed }, objects),
             ];
         },
         describe: (inputs) => {

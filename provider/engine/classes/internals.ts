@@ -44,15 +44,17 @@ export function getUrnEnd(resource: pulumi.Resource | undefined): string {
 
 /** Lists the resources of a type that this process has so far declared, in the same stack as `resource`. */
 export function listDeclared(resource: pulumi.Resource, type: string): readonly pulumi.Resource[] {
-    const search = (candidate: unknown): readonly pulumi.Resource[] => {
-        if (!pulumi.Resource.isInstance(candidate)) return [];
-        const children: unknown = Reflect.get(candidate, "__childResources");
-        return [
-            ...(Reflect.get(candidate, "__pulumiType") === type ? [candidate] : []),
-            ...(children instanceof Set ? [...children].flatMap(search) : []),
-        ];
-    };
-    return search(findOutermost(resource)?.resource);
+    return listBelow(findOutermost(resource)?.resource, type);
+}
+
+/** Lists the resources of a type that this process has so far declared, from `top` down. */
+export function listBelow(top: unknown, type: string): readonly pulumi.Resource[] {
+    if (!pulumi.Resource.isInstance(top)) return [];
+    const children: unknown = Reflect.get(top, "__childResources");
+    return [
+        ...(Reflect.get(top, "__pulumiType") === type ? [top] : []),
+        ...(children instanceof Set ? [...children].flatMap((child) => listBelow(child, type)) : []),
+    ];
 }
 
 /** Called from a resource's transformation, adds one that runs after those of all its parents and of the stack. */

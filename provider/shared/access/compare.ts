@@ -2,7 +2,7 @@
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
 import { createCoverageCheck, listOverlapping } from "./coverage";
-import { listValidEntries, type Entry, type Gate } from "./gate";
+import { isHidden, listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
     findLiftedPolicies,
@@ -109,13 +109,12 @@ export function losesEverybody({ before, lost }: GateChange): boolean {
 }
 
 /** Returns the names of the administrators or other people whom an entry admits. A pipeline has none. */
-export type ListPeople = (entry: Entry) => readonly string[];
+export type ListPeople = (entry: Entry, change: GateChange) => readonly string[];
 
 /** Lists the people who stay in the program but lose every way in, and those with all rights if none of them keeps one. */
-export function listLockedOutPeople(
-    { gate, before, after, lost }: GateChange,
-    list: ListPeople,
-): readonly string[] {
+export function listLockedOutPeople(change: GateChange, listPeople: ListPeople): readonly string[] {
+    const { gate, before, after, lost } = change;
+    const list = (entry: Entry): readonly string[] => listPeople(entry, change);
     const kept = before.filter((entry) => !lost.includes(entry) && list(entry).length > 0);
     // A name also stays in use if somebody who gets in today moves under it.
     const moved = excludeEqual(kept, after).flatMap((entry) => listOverlapping(after, entry.conditions));
@@ -127,7 +126,7 @@ export function listLockedOutPeople(
     return lost.flatMap((entry) => {
         const isLast = entry.hasAllRights === true && !keepsAllRights;
         const name = list(entry).find((each) => isLast || (declared.has(each) && !admitted.has(each)));
-        return name !== undefined && entry.isSecret === true ? "[secret]" : (name ?? []);
+        return name !== undefined && isHidden(entry) ? "[secret]" : (name ?? []);
     });
 }
 

@@ -1,7 +1,7 @@
 /** Protects the way by which Pulumi itself gets in at a gate, without an item in `protect` (docs/adr/0074). */
 import { z } from "zod";
 import { listReduced, type GateChange } from "./compare";
-import type { Entry, Gate } from "./gate";
+import { isHidden, type Entry, type Gate } from "./gate";
 import { listLostRights } from "./entry-rights";
 
 /** Tells which of a gate's identities deploys. */
@@ -50,7 +50,7 @@ export function findAffectedDeployers(
         const [way] = ways;
         if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
-        const name = way.isSecret === true ? "[secret]" : getName(way);
+        const name = isHidden(way) ? "[secret]" : getName(way);
         if (isUnknown)
             return { name, reason: "Pulumi may be using this access", fix: undefined, isLockedOut };
         const isCurrent = identity === current;

@@ -1,8 +1,16 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
 import { canonicalJson } from "../canonical-json";
 import { createCoverageCheck, listOverlapping } from "./coverage";
-import { readCondition, type Entry } from "./gate";
-import { formatLimit, formatRight, identifyRole, isStatement, subtractRights, type Role } from "./rights";
+import { isHidden, readCondition, type Entry } from "./gate";
+import {
+    formatLimit,
+    formatRight,
+    identifyRole,
+    isStatement,
+    subtractRights,
+    type Right,
+    type Role,
+} from "./rights";
 
 /** Returns the entry as a caller who must still get in: one who has rights needs to keep some. */
 export function toCaller(entry: Entry): Entry {
@@ -123,22 +131,33 @@ function describeChange(before: Role, after: Role): RoleChange {
     const widened = subtractRights(subtractRights(before.rights, after.rights), lost).filter(
         (right) => isStatement(right) && right.proviso !== undefined,
     );
-    return {
-        lostRights: lost.map((right) => formatRight(right)),
-        lostPolicies: lost.flatMap((right) =>
-            "name" in right && !AWS_POLICY.test(right.name) ? right.name : [],
-        ),
-        addedLimits: subtractRights(after.limits, before.limits).map(
+    const formatRights = (rights: readonly Right[], { nonSecret }: Role): string[] =>
+        hideSecrets(rights, nonSecret?.rights).map((right) => formatRight(right));
+    const formatOwnLimits = ({ limits, nonSecret }: Role, other: Role): string[] =>
+        hideSecrets(subtractRights(limits, other.limits), nonSecret?.limits).map(
             (limit) => `limited by ${formatLimit(limit)}`,
+        );
+    const policies = lost.filter((right) => "name" in right && !AWS_POLICY.test(right.name));
+    return {
+        lostRights: formatRights(lost, before),
+        lostPolicies: hideSecrets(policies, before.nonSecret?.rights).flatMap((right) =>
+            "name" in right ? right.name : [],
         ),
+        addedLimits: formatOwnLimits(after, before),
         gains: [
-            ...gained.map((right) => formatRight(right)),
-            ...(gained.length === 0 ? [] : widened).map((right) => `no longer only ${formatRight(right)}`),
-            ...subtractRights(before.limits, after.limits).map(
-                (limit) => `no longer limited by ${formatLimit(limit)}`,
+            ...formatRights(gained, after),
+            ...formatRights(gained.length === 0 ? [] : widened, before).map(
+                (text) => `no longer only ${text}`,
             ),
+            ...formatOwnLimits(before, after).map((text) => `no longer ${text}`),
         ],
     };
+}
+
+/** Replaces all that `nonSecret` lacks with one "[secret]". Without that list, nothing is secret. */
+function hideSecrets(rights: readonly Right[], nonSecret: readonly Right[] | undefined): readonly Right[] {
+    const secret = nonSecret === undefined ? [] : subtractRights(rights, nonSecret);
+    return secret.length === 0 ? rights : [...subtractRights(rights, secret), { name: "[secret]" }];
 }
 
 function toChange(
@@ -148,7 +167,7 @@ function toChange(
     details: readonly string[],
 ): RightsChange | undefined {
     if (details.length === 0) return undefined;
-    return { entry: next.isSecret === true ? { ...entry, isSecret: true } : entry, sign, details };
+    return { entry: isHidden(next) ? { ...entry, isSecret: true, role: undefined } : entry, sign, details };
 }
 
 function readEnd({ notAfter = "9999" }: Entry): number {

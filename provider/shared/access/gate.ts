@@ -43,7 +43,7 @@ export const entrySchema = z.object({
     notAfter: z.string().optional(),
     /** Whether the entry is for emergencies or a side task, such as a drill. Keeping only such entries is a lock-out. */
     isAuxiliary: z.boolean().optional(),
-    /** Whether the entry was derived from a secret, and so must not be printed. */
+    /** Whether the entry was derived from a secret, and so must not be stored in plain text. */
     isSecret: z.boolean().optional(),
 });
 /** One access path. A caller with two, such as two client ids, has two entries. */
@@ -154,6 +154,11 @@ export function readCondition(condition: Condition | undefined): string | undefi
 /** Lists the patterns that a value must not match. */
 export function listExceptions(condition: Condition | undefined): readonly string[] {
     return (condition && "like" in condition ? condition.except : undefined) ?? [];
+}
+
+/** Returns whether the caller is secret, and not only some of the rights. */
+export function isHidden({ isSecret, role }: Entry): boolean {
+    return isSecret === true && role?.nonSecret === undefined;
 }
 
 export function markSecretEntries(gates: readonly Gate[], isSecret: (entry: Entry) => boolean): Gate[] {

@@ -6,7 +6,7 @@ import { suggestName } from "../text/suggest-name";
 import { wrapText } from "../text/wrap";
 import type { GateChange } from "./compare";
 import type { AffectedDeployer } from "./deployer";
-import type { Entry, Gate } from "./gate";
+import { isHidden, type Entry, type Gate } from "./gate";
 import { formatRefusedRemovals, type Removal } from "./removals";
 import { formatField, formatManualLine, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
@@ -160,9 +160,7 @@ function explainAddedAccess({ change, isTotal, replaced, deployers }: Lockout): 
 }
 
 function suggestItem(item: string, entries: readonly Entry[]): string {
-    const names = entries.flatMap(({ who, groups = [], isSecret }) =>
-        isSecret === true ? [] : [who, ...groups],
-    );
+    const names = entries.flatMap((entry) => (isHidden(entry) ? [] : [entry.who, ...(entry.groups ?? [])]));
     const suggestion = suggestName(item, names);
     return suggestion === undefined
         ? `give ${toShortLine(item)} access, with a credential that is valid today`

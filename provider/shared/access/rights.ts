@@ -31,6 +31,8 @@ export const roleSchema = z.object({
     otherRights: z.array(rightSchema).optional(),
     /** What takes rights away again, such as a denial or a permissions boundary. */
     limits: z.array(rightSchema).optional(),
+    /** The rights and limits that may be printed, if the others are secret and the role's callers are not. */
+    nonSecret: z.object({ rights: z.array(rightSchema), limits: z.array(rightSchema) }).optional(),
 });
 /** What callers get. All entries of one role refer to the same object, so it is held and compared once. */
 export type Role = z.output<typeof roleSchema>;

@@ -7,6 +7,7 @@ import {
     APPLIES,
     formatHow,
     isFullyKnown,
+    isHidden,
     listExceptions,
     listWords,
     readCondition,
@@ -72,7 +73,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
 }
 
 function toRow(sign: Row["sign"], entry: Entry, who: string, details: readonly string[]): Row {
-    const words = entry.isSecret === true ? { who: "[secret]", how: "" } : { who, how: details.join(", ") };
+    const words = isHidden(entry) ? { who: "[secret]", how: "" } : { who, how: details.join(", ") };
     return { sign, ...words, caller: identifyCaller(entry) };
 }
 
@@ -89,7 +90,7 @@ function listCommonWords(entries: readonly Entry[]): readonly string[] {
 
 /** Returns a function that finds the most similar entry, among those with the same name or the same words. */
 function createCounterpartSearch(others: readonly Entry[]): (entry: Entry) => Entry | undefined {
-    const visible = others.filter(({ isSecret }) => isSecret !== true);
+    const visible = others.filter((other) => !isHidden(other));
     const keys = [({ who }: Entry): string => who, formatHow].flatMap((getKey) => [
         (entry: Entry): string => JSON.stringify([getKey(entry), entry.conditions.role]),
         getKey,
@@ -165,7 +166,7 @@ function listWidened(entry: Entry, removed: readonly Entry[]): readonly string[]
     const coverage = createCoverageCheck([entry]);
     const words = listWords(entry);
     const parts = listOverlapping(removed, entry.conditions)
-        .filter(({ conditions, isSecret }) => isSecret !== true && coverage(conditions) === "all")
+        .filter((other) => !isHidden(other) && coverage(other.conditions) === "all")
         .flatMap(({ who, how, conditions }) => {
             // `describeEntry` names the conditions that are texts, and the exceptions from a pattern.
             const isNamed = (name: string): boolean =>

@@ -2,7 +2,7 @@
 import { joinNames, joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import type { GateChange } from "./compare";
-import { formatHow, listUnknown, type Entry } from "./gate";
+import { formatHow, isHidden, listUnknown, type Entry } from "./gate";
 import type { AccessResult } from "./result";
 import { identifyCaller, listRows } from "./rows";
 import { formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
@@ -40,7 +40,7 @@ export function describeGains(
 
 /** Returns the printable parts of an entry. */
 export function toRow(entry: Entry): AccessEntry {
-    return entry.isSecret === true ? { who: "[secret]", how: "" } : { who: entry.who, how: formatHow(entry) };
+    return isHidden(entry) ? { who: "[secret]", how: "" } : { who: entry.who, how: formatHow(entry) };
 }
 
 /** Lists the entries' names for use in a sentence. */

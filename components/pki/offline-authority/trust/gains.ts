@@ -43,7 +43,8 @@ export function compareTrust(
             ["trustedRoots", roots, declared.otherRoots, ROOTS],
             [
                 "intermediate.permittedDnsDomains",
-                domains,
+                // The signed certificate stays as it is, so only the argument shows what the next one gets.
+                domains && { ...domains, childType: undefined },
                 permittedDnsDomains,
                 { read: readDomains, ...WIDER },
             ],

@@ -135,7 +135,7 @@ test("a comparison that fails says so", async () => {
         const parent = new pulumi.ComponentResource("test:index:Thing", "thing");
         reportGains(
             { kind: "Thing", name: "thing", parent },
-            compareWithChildren({ parent, readChildren }, () => []),
+            compareWithChildren({ name: "thing", parent, readChildren }, () => []),
         );
     });
     expect(messages.join()).toMatch(/not known yet[^]*comparison failed \(Error: broken\)/);

@@ -17,7 +17,7 @@ class Example extends GateComponent {
             void this.startAccessCheck(this.createChildContext(), {
                 args: {},
                 inputs: { input },
-                listSettings: () => [],
+                listSettings: () => () => [],
                 describe: () => ({ gates: [], expiries: [] }),
                 readDeployed: ({ recorded = [] }) => recorded,
             });

@@ -13,7 +13,9 @@ const SWAP = { read: readList(), fix: "keep one" };
 const NEVER = new Promise(() => undefined);
 // The cast is safe: the component is only a key for its secrets.
 const compare = (...list: Setting[]) =>
-    compareSettings(list, {} as pulumi.ComponentResource, { kept: { value: ["ada"] } });
+    compareSettings({ name: "", parent: {} as pulumi.ComponentResource }, () => list, [], {
+        kept: { value: ["ada"] },
+    });
 const readUsers = (dataJson: string) =>
     createChildReader([
         { urn: "", type: "", suffix: "config", formerName: undefined, outputs: { dataJson } },
