@@ -199,6 +199,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             },
         },
         trustedSession: {
+            plain: true,
             kind: "object",
             of: {
                 maxAccessKeyExpiration: {

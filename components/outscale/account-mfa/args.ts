@@ -258,8 +258,6 @@ export interface AccountMfaArgs extends LockoutArgs {
      * `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy relaxes the policy first.
      * Removing this argument relaxes the policy at the end of that deployment, so wait for the next deployment to add
      * rules without a certificate, or keys that never expire. Default: off.
-     *
-     * @eventual
      */
     trustedSession?: TrustedSessionArgs;
     /** Whether `destroy` and removing the component are refused. Either would open the account again. Default: true. */

@@ -157,7 +157,7 @@ test("a policy that does not exist yet raises no alarm, and hides no lock-out", 
 test("a secret policy is printed neither when it comes nor when it goes", async () => {
     const [plain, secret] = [role(() => READER), role(() => inline({ own: pulumi.secret(own) }))];
     for (const { text } of [await tryPullRequest(plain, secret), await tryPullRequest(secret, plain)])
-        expect(text).toMatch(/^(?!.*s3:).*- \[secret\]/s);
+        expect(text).toMatch(/^(?!.*s3:).*[-+] role deploy: \[secret\]/s);
 });
 
 test("a policy may depend on its own role", async () => {

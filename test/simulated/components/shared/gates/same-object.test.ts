@@ -178,7 +178,7 @@ test("another name for an administrators' group is refused under any label, and 
         [{ c: "ops", b: "oncall" }, false],
         [{ a: "ops", b: "oncall", c: "sre" }, false],
         [{ b: "oncall" }, false],
-        [{ a: "oncall" }, false],
+        [{ c: "oncall" }, false],
     ] as const)
         expect([names, (await tryChange(stack, withGroups(names))).verdict === "refused"]).toEqual([
             names,
