@@ -1,5 +1,4 @@
 /** Compares who may assume the IAM role of a service account, and the role's boundary, with the deployed role. */
-import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { listClauses } from "../../provider/shared/iam-statements";
 import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
@@ -7,7 +6,6 @@ import type { ReadValue } from "../shared/access/setting-values";
 import type { PolicyDocument } from "../shared/iam-policies";
 
 export interface WorkloadRole {
-    readonly role: Role;
     readonly trustPolicy: pulumi.Output<PolicyDocument>;
 }
 

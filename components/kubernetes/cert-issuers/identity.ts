@@ -122,5 +122,5 @@ function createDnsRole(
         { role: role.name, policy },
         { parent },
     );
-    return { roleArn: role.arn, dependencies: [rolePolicy], own: { role, trustPolicy } };
+    return { roleArn: role.arn, dependencies: [rolePolicy], own: { trustPolicy } };
 }

@@ -27,7 +27,7 @@ import type { DeployedChild } from "../state/find-deployment";
 import { readPlannedChildren } from "../state/planned-children";
 import { report } from "../warn";
 import { resolvePlanned } from "../arguments/planned-values";
-import { readText, readValidAuthorities, type ReadValue } from "./setting-values";
+import { readAuthorities, readText, type ReadValue } from "./setting-values";
 
 /**
  * - `argument` only names the setting in messages.
@@ -65,7 +65,7 @@ export type ListSettings = (
 
 export const BOUNDARY = { read: readText(), lifted: "the component's IAM roles may have more rights" };
 export const CA_BUNDLE = {
-    read: readValidAuthorities,
+    read: (pem: unknown) => readAuthorities(pem, new Date()),
     fix: "keep today's CA in that argument, add the new one, and deploy. Remove the old one in a later deployment, once no server needs it",
     hasKeys: true,
 };
@@ -78,7 +78,9 @@ export function createChildReader(children: readonly DeployedChild[]): ReadChild
         const child = named.find(({ outputs }) => output in outputs) ?? named[0];
         if (child === undefined) return undefined;
         const part = readField(child.outputs, path);
-        const isSecret = child.secretNames?.includes(output);
+        const isSecret = (child.secretPaths ?? child.secretNames)?.some(
+            (secret) => `${path}.`.startsWith(`${secret}.`) || secret.startsWith(`${path}.`),
+        );
         return { value: hasUnknown(part) ? UNKNOWN : convert(part), isSecret, childType: child.type };
     };
 }

@@ -65,8 +65,6 @@ export function readAuthorities(pem: unknown, now = new Date(0)): SettingValue {
     return { value: names.sort() };
 }
 
-export const readValidAuthorities: ReadValue = (pem) => readAuthorities(pem, new Date());
-
 /** Reads one name or several. Returns undefined without any. */
 export const readNames: ReadValue = (names) =>
     names === undefined ? undefined : { value: [names].flat().map(String) };

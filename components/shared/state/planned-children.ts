@@ -19,14 +19,14 @@ export function readPlannedChildren(
 ): Promise<DeployedChild[]> {
     const children = listBelow(parent, type).map(async (resource): Promise<DeployedChild> => {
         const urn = (await valueIfKnown(resource.urn)) ?? "";
-        const { outputs, secretNames } = await readRegisteredOutputs(urn);
+        const { outputs, ...secrets } = await readRegisteredOutputs(urn);
         const suffix = parseUrn(urn).name.slice(name.length + 1);
         const last = deployed.find((child) => child.type === type && child.suffix === suffix);
         // A provider whose own configuration is not known predicts nothing.
         const expected = Object.keys(Object.keys(outputs).length === 0 ? resource : (last?.outputs ?? {}));
         const predict = (key: string) => [key, key in outputs ? fromEngine(outputs[key]) : UNKNOWN] as const;
         const predicted = Object.fromEntries([...expected, ...Object.keys(outputs)].map(predict));
-        return { urn, type, suffix, formerName: undefined, outputs: predicted, secretNames };
+        return { urn, type, suffix, formerName: undefined, outputs: predicted, ...secrets };
     });
     return Promise.all(children);
 }

@@ -12,6 +12,8 @@ export interface StoredOutputs {
     readonly outputs: Readonly<Record<string, unknown>>;
     /** The names of the outputs that contain a secret. Default: none. */
     readonly secretNames?: readonly string[];
+    /** Where the secrets are, such as "spec.sources.0". Default: all of each output in `secretNames`. */
+    readonly secretPaths?: readonly string[];
 }
 
 export interface DeployedResource extends StoredOutputs {
@@ -60,16 +62,20 @@ async function fetchState(): Promise<StackState> {
 }
 
 export function parseOutputs(stored: unknown): StoredOutputs {
-    const secretNames = new Set<string>();
-    const unwrap = (value: unknown, output?: string): unknown => {
+    const paths: (readonly string[])[] = [];
+    const unwrap = (value: unknown, path: readonly string[]): unknown => {
         const plain: unknown = pulumi.runtime.unwrapRpcSecret(value);
-        if (plain !== value && output !== undefined) secretNames.add(output);
-        if (Array.isArray(plain)) return plain.map((item) => unwrap(item, output));
+        if (plain !== value && path.length > 0) paths.push(path);
+        if (Array.isArray(plain)) return plain.map((item, index) => unwrap(item, [...path, String(index)]));
         if (!isPlainObject(plain)) return plain;
         return Object.fromEntries(
-            Object.entries(plain).map(([name, part]) => [name, unwrap(part, output ?? name)]),
+            Object.entries(plain).map(([name, part]) => [name, unwrap(part, [...path, name])]),
         );
     };
-    const outputs = unwrap(stored);
-    return { outputs: isPlainObject(outputs) ? outputs : {}, secretNames: [...secretNames] };
+    const outputs = unwrap(stored, []);
+    return {
+        outputs: isPlainObject(outputs) ? outputs : {},
+        secretNames: [...new Set(paths.map(([name = ""]) => name))],
+        ...(paths.some((path) => path.length > 1) && { secretPaths: paths.map((path) => path.join(".")) }),
+    };
 }

@@ -1,4 +1,5 @@
 /** Creates VaultBackup's IAM roles. Exactly one Kubernetes service account can assume each role. */
+import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import {
     irsaTrustPolicy,
@@ -63,6 +64,7 @@ export interface RoleArgs {
 }
 
 export interface Identity extends WorkloadRole {
+    readonly role: Role;
     /** The resources that must exist before a pod can use the role. */
     readonly grants: readonly pulumi.Resource[];
 }

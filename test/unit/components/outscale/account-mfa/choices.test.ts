@@ -1,5 +1,6 @@
 /** What each argument of AccountMfa changes about the resources that it declares. */
 import { describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
 import { AccountMfa } from "../../../../../components/outscale/account-mfa/account-mfa";
 import type { AccountMfaArgs } from "../../../../../components/outscale/account-mfa/args";
 import { captureGraph, type Graph } from "../../../../support/shared/components/graph";
@@ -80,7 +81,10 @@ describe("generations of a made authority", () => {
             authority: {
                 generation: 2,
                 commonName: "Our CA",
-                privateKeyFile: { path: "keys/{generation}/ca-{generation}.pem", passphraseVariable: "P" },
+                privateKeyFile: {
+                    path: pulumi.output("keys/{generation}/ca-{generation}.pem"),
+                    passphraseVariable: "P",
+                },
             },
             clients: { alice: {} },
         });

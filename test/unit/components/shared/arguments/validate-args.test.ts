@@ -144,6 +144,16 @@ describe("lets pass", () => {
         expect(await readWarnings()).toEqual([]);
     });
 
+    test("an output within a key file's path, but none for a whole that decides on children", () => {
+        const privateKeyFile = { path: pulumi.output("{generation}.pem"), passphraseVariable: "PASSPHRASE" };
+        judge({ clients: {}, authority: { privateKeyFile } });
+        for (const args of [
+            { trustedSession: pulumi.output({}) },
+            { authority: { certificates: pulumi.output({}) } },
+        ])
+            expect(() => judge({ clients: {}, ...args })).toThrow("It is an output");
+    });
+
     test("null, which stands for nothing", () => {
         const given = { clients: { ada: { commonName: null } }, rules: null, onlyClients: null };
         expect(judge(given)).toEqual({ clients: { ada: {} } });

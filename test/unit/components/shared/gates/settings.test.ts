@@ -1,12 +1,13 @@
 /** Which values the comparison of settings reads, waits for, and records. */
 import { expect, test } from "@jest/globals";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import {
     compareSettings,
     createChildReader,
     type Setting,
 } from "../../../../../components/shared/access/gains";
 import { readList } from "../../../../../components/shared/access/setting-values";
+import { parseOutputs } from "../../../../../provider/engine/classes/stack-state";
 
 const GAIN = { read: readList(), may: "enter" };
 const SWAP = { read: readList(), fix: "keep one" };
@@ -27,6 +28,15 @@ test("a child's JSON is compared, and is unknown if it cannot be parsed", async 
         ["b", readUsers("{"), ["ada"], GAIN],
     ).all;
     expect([gains.map(({ who }) => who), unknown]).toEqual([["bob"], ["b"]]);
+});
+
+test("a part of an output is only secret if it is in a secret, or contains one", () => {
+    const { specialSigKey, specialSecretSig } = pulumi.runtime;
+    const hidden = { [specialSigKey]: specialSecretSig, value: { key: "hush" } };
+    const stored = parseOutputs({ spec: { path: "open", list: ["open", hidden] } });
+    const read = createChildReader([{ urn: "", type: "", suffix: "a", formerName: undefined, ...stored }]);
+    const paths = ["spec", "spec.path", "spec.list", "spec.list.0", "spec.list.1", "spec.list.1.key"];
+    expect(paths.filter((path) => read("a", path)?.isSecret !== true)).toEqual(["spec.path", "spec.list.0"]);
 });
 
 test("the grants wait neither for a gain, nor for a late output, nor for a new object", async () => {
