@@ -64,5 +64,12 @@ function closeGate(gate: Gate, now: Date): Gate {
     // A gate that is closed for a reason of its own keeps its own way back in.
     if (listValidEntries(gate, now).length === 0) return gate;
     const unchecked = [...(gate.unchecked ?? []), "callers that do not verify the server's certificate"];
-    return { ...gate, entries: [], unchecked, recovery: RECOVERY, briefRecovery: RECOVERY };
+    return {
+        ...gate,
+        entries: [],
+        unchecked,
+        recovery: RECOVERY,
+        hasRecoverySection: false,
+        briefRecovery: RECOVERY,
+    };
 }

@@ -35,6 +35,7 @@ export function listExpiries(
         .map((expiry) => ({
             component: expiry.owner.name,
             what: expiry.what,
+            ...(expiry.mentions === expiry.owner.name && { namesComponent: true }),
             at: new Date(expiry.time).toISOString(),
             renewal: expiry.renewal,
             kind: expiry.kind ?? "current",

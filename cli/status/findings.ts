@@ -171,9 +171,7 @@ function checkGate({ type, name, unread }: ComponentAccess, gate: Gate, now: Dat
     const hasRegular = (entries: readonly Entry[]): boolean =>
         entries.some(({ isAuxiliary }) => isAuxiliary !== true);
     if (!isFullyKnown(gate)) return [];
-    const remedy = gate.recovery.includes(LOCKOUT_PAGE)
-        ? gate.recovery
-        : `${gate.recovery} See ${LOCKOUT_PAGE}.`;
+    const remedy = gate.hasRecoverySection === true ? gate.recovery : `${gate.recovery} See ${LOCKOUT_PAGE}.`;
     if (gate.entries.length === 0) {
         // Only HsmCluster may have no clients: the members of its own security group get in too.
         if (type === "HsmCluster") return [];

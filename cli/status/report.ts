@@ -11,6 +11,8 @@ export interface Period {
 export interface ExpiryReport {
     readonly component: string;
     readonly what: string;
+    /** Set if `what` has the component's name. */
+    readonly namesComponent?: true;
     /** When it stops working, ISO 8601 in UTC. */
     readonly at: string;
     /** The step that works at the time of the report. */

@@ -156,10 +156,7 @@ function formatExpiries(
     ];
 }
 
-function formatExpiry({ at, component, what }: ExpiryReport, now: number): Lines {
-    // Matches texts such as `the server certificate of Vault "main"`.
-    const namesComponent =
-        [...what.matchAll(/ (?:of|to) (?:[A-Z]\w+ )?"([^"]*)"/g)].at(-1)?.[1] === component;
+function formatExpiry({ at, component, what, namesComponent }: ExpiryReport, now: number): Lines {
     return formatItem(
         formatTimeLeft(at, now),
         `${at.slice(0, 10)} ${namesComponent ? "" : `${component}: `}${what}`,

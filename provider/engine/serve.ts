@@ -21,7 +21,7 @@ import {
 import { trackInFlight } from "./engine-watchdog";
 import { isRefusal, PortcullisError } from "../shared/errors";
 import { hasUnknown } from "./inputs";
-import { createLog, type WriteLog } from "./log";
+import { createLog, markTransient, type WriteLog } from "./log";
 import {
     PartialFailure,
     type CheckResult,
@@ -138,7 +138,9 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             withNaming(findNaming(...args), () => trackInFlight(handler(...args)))
                 .catch((error: unknown) => {
                     if (isRefusal(error)) markRefusal();
-                    throw maskError(withoutStackTrace(explain(error, config)), declared.secrets);
+                    throw markTransient(
+                        maskError(withoutStackTrace(explain(error, config)), declared.secrets),
+                    );
                 })
                 .finally(flush);
     // The engine passes back what `check` and the other handlers returned, so these casts are safe.
@@ -344,8 +346,9 @@ export class InitializationError extends Error {
         public readonly id: string,
         public readonly properties: Props,
         public readonly reasons: readonly string[],
+        cause?: unknown,
     ) {
-        super(reasons.join("; "));
+        super(reasons.join("; "), { cause });
     }
 }
 
@@ -361,7 +364,7 @@ async function savePartialState<T>(
         // `__provider` holds a dynamic provider's serialized code. Without that property in the state, Pulumi could
         // never update or delete the resource.
         const properties = { ...encode(error.state as object), __provider: inputs.__provider };
-        throw new InitializationError(error.id, properties, [error.message]);
+        throw new InitializationError(error.id, properties, [error.message], error);
     }
 }
 

@@ -180,7 +180,7 @@ export async function runAccount(
         const reasons = cancelReason === undefined ? messages : [cancelReason, ...messages];
         // A refusal is never retried, even if it quotes a transient error.
         const outcome =
-            cancelReason === undefined && refusals.length === 0 && isTransient(reasons)
+            cancelReason === undefined && refusals.length === 0 && isTransient(errors, error)
                 ? "transient"
                 : "refused";
         return { how: outcome, result: { changes, reasons, ...collectWarnings() } };

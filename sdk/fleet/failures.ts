@@ -2,7 +2,7 @@
 import type { PolicyEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/exported-state";
 import { redactSecrets } from "../../provider/shared/text/redaction";
-import { removeMark } from "../../provider/shared/text/marks";
+import { removeMark, splitMark } from "../../provider/shared/text/marks";
 
 /** The generic message that the engine adds to every failure. */
 const GENERIC_FAILURE = /^(preview|update|refresh|destroy|resource operation) failed$/;
@@ -13,26 +13,38 @@ const TRANSIENT: readonly RegExp[] = [
     /\bHTTP (429|502|503|504)\b/,
     /\b(429 Too Many Requests|502 Bad Gateway|503 Service Unavailable|504 Gateway Time-?out)\b/i,
     /\b(Throttling(Exception)?|TooManyRequestsException|RequestLimitExceeded|SlowDown|rate limit exceeded)\b/i,
-    // Network errors, as Node, Go and Portcullis word them.
+    // Network errors, as Node and Go word them.
     /\b(ECONNRESET|ECONNREFUSED|ETIMEDOUT|EPIPE|EAI_AGAIN|ENETUNREACH|EHOSTUNREACH|socket hang up)\b/,
     /\b(connection reset by peer|connection refused|i\/o timeout|TLS handshake timeout|unexpected EOF)\b/i,
-    /The answer to \w+ was lost/,
-    /could not be made: (the connection to \S+ broke|\S+ did not answer within|nothing accepts connections at)/,
     // Another run holds the stack's lock, and will release it.
     /the stack is currently locked by/,
     /Another update is currently in progress/,
 ];
 
-/** Returns whether a retry may help: every error must be transient. */
-export function isTransient(reasons: readonly string[]): boolean {
-    return reasons.length > 0 && reasons.every((reason) => TRANSIENT.some((pattern) => pattern.test(reason)));
+/** Returns whether a retry may help: every error must be transient, by its mark or by the words of a service. */
+export function isTransient(diagnostics: readonly string[], cause?: unknown): boolean {
+    const unmarked = diagnostics.filter(
+        (text) =>
+            !removeColorCodes(text)
+                .split("\n")
+                .some((line) => splitMark(line.trimEnd()).mark?.transient),
+    );
+    const reasons =
+        unmarked.length < diagnostics.length
+            ? listMessages(unmarked)
+            : collectFailureReasons(diagnostics, cause);
+    return reasons.every((reason) => TRANSIENT.some((pattern) => pattern.test(reason)));
+}
+
+function listMessages(diagnostics: readonly string[]): readonly string[] {
+    return [...new Set(diagnostics.map(cleanMessage))].filter(
+        (text) => text !== "" && !GENERIC_FAILURE.test(text),
+    );
 }
 
 /** Returns the engine's distinct error messages or, if there are none, the error that the Pulumi CLI printed. */
 export function collectFailureReasons(diagnostics: readonly string[], cause: unknown): readonly string[] {
-    const messages = [...new Set(diagnostics.map(cleanMessage))].filter(
-        (text) => text !== "" && !GENERIC_FAILURE.test(text),
-    );
+    const messages = listMessages(diagnostics);
     return messages.length > 0 ? messages : [extractCliError(cause)];
 }
 

@@ -21,6 +21,7 @@ import { groupBy } from "../../../provider/shared/group-by";
 import { listOutscaleProbes } from "./outscale";
 import {
     markSecretNeed,
+    type Answer,
     type LiveFinding,
     type LiveOptions,
     type Probe,
@@ -78,7 +79,7 @@ export async function checkLive(
         JSON.stringify([component, topic]),
     );
     return [...byTopic.values()]
-        .map((group) => group.reduce(mergeFindings))
+        .map((group) => joinRemedy(group.reduce(mergeFindings)))
         .map((finding) =>
             finding.topic === "drift" && declared.outdated.has(finding.component)
                 ? { ...finding, unchecked: [...(finding.unchecked ?? []), REFRESHED] }
@@ -118,7 +119,7 @@ async function runProbe(
     { component, topic, subject, run }: Probe,
     context: ProbeContext,
     signal: AbortSignal,
-): Promise<LiveFinding> {
+): Promise<Answer> {
     let verdict: Verdict;
     try {
         verdict = await raceWithAbort(signal, run(context));
@@ -131,15 +132,8 @@ async function runProbe(
             ...markSecretNeed(error),
         };
     }
-    // Both texts may quote a service.
-    const { text, remedy } = verdict;
-    return {
-        component,
-        topic,
-        ...verdict,
-        text: sanitizeLine(text),
-        ...(remedy && { remedy: sanitizeLine(remedy) }),
-    };
+    // The text may quote a service.
+    return { component, topic, ...verdict, text: sanitizeLine(verdict.text) };
 }
 
 function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy"> {
@@ -152,7 +146,7 @@ function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy
 }
 
 /** Joins two findings on one topic. The worse state wins, and a bad finding leaves out the text of a good one. */
-function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
+function mergeFindings(first: Answer, second: Answer): Answer {
     const lists = (["differences", "additions", "unchecked", "strayPaths"] as const).flatMap((key) => {
         if (first[key] === undefined && second[key] === undefined) return [];
         // A finding with few differences has them all in its text.
@@ -169,10 +163,15 @@ function mergeFindings(first: LiveFinding, second: LiveFinding): LiveFinding {
     };
 }
 
-function mergeVerdicts(first: LiveFinding, second: LiveFinding): LiveFinding {
+function mergeVerdicts(first: Answer, second: Answer): Answer {
     if ((first.state === "ok") !== (second.state === "ok")) return first.state === "ok" ? second : first;
-    const sentences = [first, second].flatMap((each) => each.remedy?.split(/(?<=\.) /) ?? []);
-    const remedy = [...new Set(sentences)].join(" ");
+    const remedy = [first, second].flatMap((each) => each.remedy ?? []);
     const worse = second.state === "attention" ? second : first;
-    return { ...worse, text: `${first.text} ${second.text}`, ...(remedy !== "" && { remedy }) };
+    return { ...worse, text: `${first.text} ${second.text}`, remedy };
+}
+
+function joinRemedy({ remedy = [], ...answer }: Answer): LiveFinding {
+    // A remedy may quote a service.
+    const text = sanitizeLine([...new Set([remedy].flat())].join(" "));
+    return { ...answer, ...(text !== "" && { remedy: text }) };
 }

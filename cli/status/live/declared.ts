@@ -9,14 +9,14 @@ import { declaredGrantSchema } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
-import { toDriftVerdict, type LiveFinding } from "./probe";
+import { toDriftVerdict, type Answer } from "./probe";
 
 const grantsSchema = z.string().transform(tryParseJson).pipe(z.array(declaredGrantSchema));
 
 export interface Declared {
     readonly resources: readonly ExportedResource[];
     /** The grants that the state has lost. */
-    readonly findings: readonly LiveFinding[];
+    readonly findings: readonly Answer[];
     /** The names of the components whose records do not have the values, as under 0.5.0. */
     readonly outdated: ReadonlySet<string>;
 }
@@ -27,7 +27,7 @@ export function restoreDeclared(resources: readonly ExportedResource[]): Declare
     const restored = new Map<ExportedResource, ExportedResource["outputs"]>();
     const outdated = new Set<string>();
     const findings = filterByType(resources, "shared:AccessRecord").flatMap(
-        ({ parent = "", inputs = {} }): LiveFinding[] => {
+        ({ parent = "", inputs = {} }): Answer[] => {
             const component = parseResourceName(parent);
             const grants = grantsSchema.safeParse(inputs.grantValues).data;
             if (grants === undefined) {

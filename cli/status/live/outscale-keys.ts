@@ -66,7 +66,10 @@ export async function compareKeys(
         unchecked.length === 0
             ? "The declared access keys are as deployed."
             : `Of ${declared.length} access keys, ${unchecked.length} could not be compared.`;
-    const remedy = `${REFRESH_REMEDY} That update reactivates a key that was ended by hand, unless you remove it from the program. For an earlier key, or one in \`expire\`, set its date again in OUTSCALE.`;
+    const remedy = [
+        ...REFRESH_REMEDY,
+        "That update reactivates a key that was ended by hand, unless you remove it from the program. For an earlier key, or one in `expire`, set its date again in OUTSCALE.",
+    ];
     return { ...toDriftVerdict(differences, seen, remedy), ...(unchecked.length > 0 && { unchecked }) };
 }
 

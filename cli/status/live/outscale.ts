@@ -145,12 +145,12 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
             : ["The maximum lifetime of access keys was changed."]),
     ];
     const remedies = [
-        ...(differences.length > undeclared.length ? [REFRESH_REMEDY] : []),
+        ...(differences.length > undeclared.length ? REFRESH_REMEDY : []),
         ...(undeclared.length > 0 ? ["Delete a rule that you do not want, or add it to `knownRules`."] : []),
     ];
     const note = otherRules.length === 0 ? "" : ` The account has ${otherRules.length} more.`;
     return {
-        ...toDriftVerdict(differences, `The access rules are as deployed.${note}`, remedies.join(" ")),
+        ...toDriftVerdict(differences, `The access rules are as deployed.${note}`, remedies),
         ...(proven.includes(undefined) && {
             unchecked: ["rules that a refresh found deleted: their list is encrypted"],
         }),

@@ -8,11 +8,14 @@ import type { Finding } from "../report";
 
 export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" | "copy" | "restore";
 
+/** A list keeps apart a step that another probe of the same topic may ask for too, so that it is printed once. */
+export type Remedy = string | readonly string[];
+
 export interface Verdict extends Pick<Finding, "differences" | "additions" | "unchecked" | "secretIds"> {
     readonly state: "ok" | "attention" | "unknown";
     /** One or more sentences. If the state is unknown, they give the reason. */
     readonly text: string;
-    readonly remedy?: string;
+    readonly remedy?: Remedy;
     /** When the snapshot was saved, or last restored: ISO 8601. */
     readonly at?: string;
     /** Set if the check could not read a secret of the state. No report has this. */
@@ -26,6 +29,7 @@ export interface LiveFinding extends Verdict {
     /** The name of the component, or of a resource that has none. */
     readonly component: string;
     readonly topic: LiveTopic;
+    readonly remedy?: string;
 }
 
 export interface LiveOptions {
@@ -44,6 +48,9 @@ export interface ProbeContext extends Required<LiveOptions> {
     readonly getAwsApi: (region: string) => AwsApi;
 }
 
+/** A finding before those of the same topic are merged into it. */
+export type Answer = Verdict & Pick<LiveFinding, "component" | "topic">;
+
 /** Asks a service about one topic. If `run` throws or takes too long, the finding is unknown. */
 export interface Probe extends Pick<LiveFinding, "component" | "topic"> {
     /** Completes "Cannot check …", such as "the roles in IAM". */
@@ -51,8 +58,8 @@ export interface Probe extends Pick<LiveFinding, "component" | "topic"> {
     readonly run: (context: ProbeContext) => Promise<Verdict>;
 }
 
-export const REFRESH_REMEDY =
-    "To undo a change, run `pulumi up --refresh`. To keep it, first declare it in the program.";
+export const UNDO_STEP = "To undo a change, run `pulumi up --refresh`.";
+export const REFRESH_REMEDY = [UNDO_STEP, "To keep it, first declare it in the program."];
 
 /** The text of a verdict that is OK, but has left a part out. */
 const PARTLY_UNCHANGED = "The parts that could be checked are as deployed.";
@@ -63,7 +70,7 @@ const MAX_LISTED = 5;
 export function toDriftVerdict(
     differences: readonly string[],
     unchanged: string,
-    remedy = REFRESH_REMEDY,
+    remedy: Remedy = REFRESH_REMEDY,
 ): Verdict {
     if (differences.length === 0) return { state: "ok", text: unchanged };
     const text = joinSentences(differences);
@@ -77,7 +84,7 @@ export type Part = Pick<Verdict, "differences" | "additions" | "unchecked">;
 export function toPartVerdict(
     { differences = [], additions = [], unchecked = [] }: Part,
     unchanged: string,
-    remedy: string,
+    remedy: Remedy,
 ): Verdict {
     return {
         ...toDriftVerdict(differences, unchecked.length === 0 ? unchanged : PARTLY_UNCHANGED, remedy),
@@ -87,7 +94,7 @@ export function toPartVerdict(
 }
 
 /** Reports all parts. One that fails makes the verdict unknown, unless another has found a difference. */
-export async function joinParts(parts: Promise<Part>[], unchanged: string, remedy: string): Promise<Verdict> {
+export async function joinParts(parts: Promise<Part>[], unchanged: string, remedy: Remedy): Promise<Verdict> {
     const results = await Promise.allSettled(parts);
     const found = results.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
     const failure: unknown = results.find((result) => result.status === "rejected")?.reason;

@@ -16,6 +16,7 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
     );
     const toExpiry = ({ keyId, notAfter }: (typeof certificates)[number], renewal: string): Expiry => ({
         what: `the SAML signing certificate of "${name}" (key ${keyId.slice(0, SHORT_KEY_LENGTH)})`,
+        mentions: name,
         at: notAfter,
         renewal,
     });
@@ -38,6 +39,7 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
             : [
                   {
                       what: `the SAML metadata of "${name}"`,
+                      mentions: name,
                       at: validUntil,
                       renewal: "Download the metadata again from the identity provider, and deploy it.",
                   },

@@ -69,6 +69,7 @@ function buildEntry(label: string, id: string): Entry {
 function listExpiries(name: string, { cluster, authority }: SignedCluster<Planned<string>>): Expiry[] {
     const describe = (what: string, { notAfter, x509 }: ParsedCertificate): Expiry => ({
         what: `${what} of HsmCluster "${name}"`,
+        mentions: name,
         at: notAfter.toISOString(),
         renewal:
             "Declare a new HsmCluster, and move the keys and clients to it: AWS cannot replace a cluster's certificates.",

@@ -40,6 +40,7 @@ export function describeAccess(
     const { expiresAt } = parseKeyOptions(keyOptions);
     const toExpiry = (at: string): Expiry => ({
         what: `the \`expiry-time\` of the SSH key of "${name}"`,
+        mentions: name,
         at,
         renewal: `Set a later \`expiry-time\` in ${nameArgument("keyOptions")}, or remove it, and run \`pulumi up\`. A rotation does not extend it.`,
         afterExpiry: EXPIRED_SSH_STEP,

@@ -158,6 +158,7 @@ export function listIssuerExpiries(
     return [
         {
             what: `the issuer of VaultPki "${name}", for leaves of ${limits.leafLifetime}`,
+            mentions: name,
             at: getSigningEnd(parseCertificate(certificate).notAfter, leafLifetime).toISOString(),
             ...describeRenewal(
                 "issuer",
@@ -168,6 +169,7 @@ export function listIssuerExpiries(
         ...(["intermediate", "root"] as const).flatMap((tier) =>
             parseBundle(parents[tier]).map((authority, index) => ({
                 what: `the ${index === 0 ? `${tier} certificate` : `authority ${formatCertificate(authority)}`} above the issuer of VaultPki "${name}"`,
+                mentions: name,
                 at: authority.notAfter.toISOString(),
                 renewal: `Have its owner renew it for the same key, and deploy it as ${nameArgument(`signed.${tier}`)}.`,
                 fingerprint: authority.x509.fingerprint256,
@@ -185,6 +187,7 @@ export function describeSecretIdExpiry(
 ): Expiry {
     return {
         what: `the newest secret id of the AppRole ${role.name} of VaultPki "${name}"`,
+        mentions: name,
         at: new Date(end).toISOString(),
         ends: { appRole: role.name },
         renewal: `Set ${nameArgument(`${property}.secretIdGeneration`, String(role.secretIdGeneration + 1))}, run \`pulumi up\`, and deliver the new secret id.`,

@@ -84,6 +84,8 @@ export interface EndpointUnreachableFields {
     readonly remedy: string;
     /** Whether the TLS handshake failed because the endpoint rejected the client certificate. */
     readonly certificateRefused?: boolean;
+    /** Whether the failure may pass by itself. */
+    readonly isTransient?: boolean;
     /** Node's error code, for example `ECONNREFUSED`. */
     readonly systemCode?: string | undefined;
 }
@@ -93,6 +95,7 @@ export class EndpointUnreachable extends PortcullisError {
     public readonly call: CallName;
     public readonly host: string;
     public readonly certificateRefused: boolean;
+    public readonly isTransient: boolean;
     public readonly systemCode: string | undefined;
 
     constructor(fields: EndpointUnreachableFields) {
@@ -106,6 +109,7 @@ export class EndpointUnreachable extends PortcullisError {
         this.call = fields.call;
         this.host = fields.host;
         this.certificateRefused = fields.certificateRefused ?? false;
+        this.isTransient = fields.isTransient ?? false;
         this.systemCode = fields.systemCode;
     }
 }
@@ -127,6 +131,7 @@ export class AnswerLost extends PortcullisError {
     public readonly call: CallName;
     public readonly host: string;
     public readonly why: string;
+    public readonly isTransient = true;
     readonly #sleep: (ms: number) => Promise<void>;
 
     constructor(fields: AnswerLostFields) {

@@ -48,6 +48,7 @@ export function unreachableError(failure: TransportFailure, attempt: ConnectionA
         host: attempt.host,
         ...explainConnectionFailure(failure, attempt),
         certificateRefused: failure.reason === "clientCertificateRefused",
+        isTransient: ["reset", "timeout", "refused"].includes(failure.reason),
         // The explanation of a proxy failure already includes the code.
         systemCode: failure.reason.startsWith("proxy") ? undefined : failure.systemCode,
     });

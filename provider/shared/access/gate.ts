@@ -67,6 +67,8 @@ export const gateSchema = z.object({
     fix: z.string(),
     /** How to recover from a lock-out. */
     recovery: z.string(),
+    /** Whether `recovery` names its own section of the page on lock-outs. */
+    hasRecoverySection: z.boolean().optional(),
     /** The same in about 60 characters, for a screen with many gates. Default: `recovery`. */
     briefRecovery: z.string().optional(),
 });
@@ -75,6 +77,8 @@ export type Gate = z.output<typeof gateSchema>;
 export const expirySchema = z.object({
     /** What expires, such as `the SAML signing certificate of "sso"`. */
     what: z.string(),
+    /** The name of the component that `what` mentions, if any. */
+    mentions: z.string().optional(),
     /** When it stops working, ISO 8601. */
     at: z.string(),
     /** From when a deployment ends it, if that is before `at`, ISO 8601. Until then, this is the date to show. */

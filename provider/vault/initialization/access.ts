@@ -69,7 +69,7 @@ export function describeInitializationAccess(
         expiries: [
             ...administrators.map((admin) => describeAdministratorExpiry(vault, admin, administrators)),
             ...nodes.expiries,
-        ],
+        ].map((expiry) => ({ ...expiry, mentions: name })),
     };
 }
 
@@ -153,7 +153,9 @@ function chooseShareSource(state: LooseState, otherState: unknown): LooseState {
     return state.clusterId === undefined && other?.clusterId !== undefined ? other : state;
 }
 
-function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefRecovery"> {
+function describeRecovery(
+    state: LooseState,
+): Pick<Gate, "recovery" | "hasRecoverySection" | "briefRecovery"> {
     if (state.development !== undefined) return { recovery: DEVELOPMENT_RECOVERY };
     const { data } = z
         .object({
@@ -176,6 +178,7 @@ function describeRecovery(state: LooseState): Pick<Gate, "recovery" | "briefReco
     const shares = isCountKnown ? `${String(recoveryThreshold)} of the ${recoveryShares}` : "the";
     return {
         recovery: `The holders of ${shares} recovery shares can generate a root token: see "Nobody can sign in" in ${locatePage("docs/emergency/locked-out.md")}.`,
+        hasRecoverySection: true,
         briefRecovery: `Use ${shares} recovery shares to generate a root token.`,
     };
 }

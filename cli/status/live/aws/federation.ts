@@ -11,7 +11,7 @@ import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });
 
-const UNMANAGED_REMEDY = `No update changes a role with \`adopt\` or the provider in \`existingArn\`, so correct those in IAM, or accept their change with \`pulumi refresh\` and then \`pulumi up\`. For the others: ${REFRESH_REMEDY}`;
+const UNMANAGED_REMEDY = `No update changes a role with \`adopt\` or the provider in \`existingArn\`, so correct those in IAM, or accept their change with \`pulumi refresh\` and then \`pulumi up\`. For the others: ${REFRESH_REMEDY.join(" ")}`;
 
 export function listFederationProbes(resources: readonly ExportedResource[]): readonly Probe[] {
     return listComponents(resources, "FederatedCredentials").map(({ name, children }) => ({

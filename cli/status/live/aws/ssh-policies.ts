@@ -48,7 +48,10 @@ async function checkPolicies(
             ...signers.map((signer) => compareSignerPolicy(aws, signer, stack)),
         ],
         "The component's policies in AWS are as deployed.",
-        `${REFRESH_REMEDY} Pulumi leaves a policy that was added to the secret or the signer: delete that in AWS.`,
+        [
+            ...REFRESH_REMEDY,
+            "Pulumi leaves a policy that was added to the secret or the signer: delete that in AWS.",
+        ],
     );
 }
 

@@ -199,8 +199,8 @@ async function checkAdministrators(resource: ExportedResource, survey: Survey): 
         if (!hasProperties(await read(`sys/policies/acl/${name}`), { policy }))
             differences.push(`The policy ${name} was changed.`);
     }
-    return survey.toVerdict(
-        "The administrators are as deployed.",
-        `${REFRESH_REMEDY} If Pulumi leaves an added role or limit, remove it in Vault, under auth/cert/certs.`,
-    );
+    return survey.toVerdict("The administrators are as deployed.", [
+        ...REFRESH_REMEDY,
+        "If Pulumi leaves an added role or limit, remove it in Vault, under auth/cert/certs.",
+    ]);
 }

@@ -3,13 +3,12 @@ import { z } from "zod";
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
 import { ROLE_LIMITS } from "../../../../provider/shared/access/record";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
-import { toPartVerdict, type Verdict } from "../probe";
+import { toPartVerdict, UNDO_STEP, type Remedy, type Verdict } from "../probe";
 import type { Read } from "./api";
 
 export const AUTH_MOUNT_TYPE = "vault:index/authBackend:AuthBackend";
 
-const REMEDY =
-    "To undo a change, run `pulumi up --refresh`. Delete what is not in the program with `bao delete` and its path.";
+const REMEDY = [UNDO_STEP, "Delete what is not in the program with `bao delete` and its path."];
 
 const keysSchema = z.object({ keys: z.array(z.string()) }).optional();
 export const mountsSchema = z.record(
@@ -99,11 +98,11 @@ export class Survey {
         });
     }
 
-    toVerdict(unchanged: string, remedy = REMEDY): Verdict {
+    toVerdict(unchanged: string, remedy: Remedy = REMEDY): Verdict {
         const verdict = toPartVerdict(this, unchanged, remedy);
         if (this.strayPaths.length > 0) return { ...verdict, strayPaths: this.strayPaths };
         if (verdict.state !== "ok" || this.#incompleteList === undefined) return verdict;
         const text = `Vault's list of ${this.#incompleteList} lacks an object that the stack has, so it may lack others too.`;
-        return { ...verdict, state: "unknown", text, remedy: `Run again. ${remedy}` };
+        return { ...verdict, state: "unknown", text, remedy: ["Run again.", remedy].flat() };
     }
 }

@@ -94,10 +94,12 @@ export const EXPIRED_SAML_STEP =
 export const EXPIRED_SSH_STEP =
     "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`, which needs no SSH. Workers get it with the next rotation or hourly check.";
 
-/** Releases up to 0.6.0 stored neither `ends`, nor `afterExpiry` for these two steps, which only work in time. */
+/** Releases up to 0.6.0 stored neither `ends`, nor `mentions`, nor `afterExpiry` for these two steps, which only work in time. */
 function upgradeExpiry(expiry: Expiry): Expiry {
     const [, appRole] = /^the newest secret id of the AppRole (\S+) of /.exec(expiry.what) ?? [];
+    const mentions = [...expiry.what.matchAll(/ of (?:[A-Z]\w+ )?"([^"]*)"/g)].at(-1)?.[1];
     return {
+        ...(mentions !== undefined && { mentions }),
         ...(expiry.renewal.startsWith("Add a new certificate at the identity provider") && {
             afterExpiry: EXPIRED_SAML_STEP,
         }),

@@ -1,5 +1,8 @@
 import { describe, expect, test } from "@jest/globals";
 import fc from "fast-check";
+import { markTransient } from "../../../../provider/engine/log";
+import { unreachableError } from "../../../../provider/outscale/api/unreachable";
+import { TransportFailure } from "../../../../provider/shared/https/failure";
 import {
     isTransient,
     collectFailureReasons,
@@ -15,12 +18,7 @@ describe("may pass by itself", () => {
         ["OUTSCALE refused ReadApiAccessRules (HTTP 429, request 1). Wait, then run again.", true],
         ["OUTSCALE refused CreateCa (HTTP 503, request 1). Wait, then run again.", true],
         ["ReadCas could not be made: nothing accepts connections at 127.0.0.1:4 (ECONNREFUSED).", true],
-        [
-            "ReadCas could not be made: the connection to api.example.org broke before the answer was complete.",
-            true,
-        ],
-        ["ReadCas could not be made: api.example.org did not answer within 30 s. Check the endpoint.", true],
-        ["The answer to CreateCa was lost (the connection broke): it may or may not be there.", true],
+        ['The client "The answer to CreateCa was lost" is unknown.', false],
         ["the stack is currently locked by 1 lock(s). Either wait for the other process to end", true],
         ["[409] Conflict: Another update is currently in progress.", true],
         ["ThrottlingException: Rate exceeded", true],
@@ -34,6 +32,26 @@ describe("may pass by itself", () => {
         ["something that nobody has seen before", false],
     ])("%s: %s", (reason, transient) => {
         expect(isTransient([reason])).toBe(transient);
+    });
+
+    test.each([
+        ["reset", true],
+        ["timeout", true],
+        ["refused", true],
+        ["unknownHost", false],
+        ["untrustedServer", false],
+    ] as const)("OUTSCALE's failure %s: %s, also below another error", (reason, transient) => {
+        const attempt = { call: "ReadCas", host: "api.example.org", timeoutMs: 1, now: new Date() } as const;
+        const cause = unreachableError(new TransportFailure(reason, false), {
+            ...attempt,
+            certificate: undefined,
+            isPinned: false,
+        });
+        const error = new Error("The step failed.\nRun again.", { cause });
+        markTransient(error);
+        expect(isTransient([`${error.message}\n`, "update failed"])).toBe(transient);
+        expect(isTransient([error.message, REFUSAL])).toBe(false);
+        expect(collectFailureReasons([error.message], undefined)).toEqual(["The step failed.\nRun again."]);
     });
 
     test("nothing does where a single reason is a refusal, or where none is known", () => {
