@@ -1,7 +1,7 @@
 /** Reads the user's AWS profiles from the AWS CLI's files, synchronously, which the SDK's loader cannot. */
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { readFileText } from "./input/file-text";
+import { readFileBytes, readFileText } from "./input/file-text";
 import { LIMITS } from "./input/limits";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -12,17 +12,33 @@ export type Profiles = ReadonlyMap<string, ProfileSettings>;
 
 /** Reads all profiles. An unreadable file counts as empty: the AWS tool that needs the file reports the error. */
 export function readProfiles(environment: Environment = process.env): Profiles {
-    const readAwsFile = (variable: string, defaultFileName: string): string => {
-        const override = environment[variable] ?? "";
+    const [config = "", credentials = ""] = locateAwsFiles(environment).map((path) => {
         try {
-            const path = override === "" ? join(homedir(), ".aws", defaultFileName) : expandHome(override);
             return readFileText(path, { ...LIMITS.settings, isLenient: true });
         } catch {
             return "";
         }
+    });
+    return parseProfiles(config, credentials);
+}
+
+/** Finds a profile file in UTF-16, as Windows PowerShell writes it. AWS's SDK sees no profile in such a file. */
+export function findUtf16File(environment: Environment = process.env): string | undefined {
+    return locateAwsFiles(environment).find((path) => {
+        try {
+            return readFileBytes(path, LIMITS.settings).includes(0);
+        } catch {
+            return false;
+        }
+    });
+}
+
+function locateAwsFiles(environment: Environment): readonly string[] {
+    const locate = (variable: string, defaultFileName: string): string => {
+        const override = environment[variable] ?? "";
+        return override === "" ? join(homedir(), ".aws", defaultFileName) : expandHome(override);
     };
-    const config = readAwsFile("AWS_CONFIG_FILE", "config");
-    return parseProfiles(config, readAwsFile("AWS_SHARED_CREDENTIALS_FILE", "credentials"));
+    return [locate("AWS_CONFIG_FILE", "config"), locate("AWS_SHARED_CREDENTIALS_FILE", "credentials")];
 }
 
 /** Merges the profiles of both files. The credentials file wins if both contain a setting. */

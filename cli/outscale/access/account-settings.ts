@@ -37,12 +37,12 @@ export async function resolveAccountSettings(
                 remedy,
             });
         }
-        // Reword the error for missing keys: it mentions a stack's configuration, which a command does not have.
+        // The remedy for missing keys mentions a stack's configuration, which a command does not have.
         if (!(error instanceof PortcullisError) || error.property !== "accessKeyId") throw error;
         throw new PortcullisError({
             code: error.code,
             property: error.property,
-            problem: error.problem.replace("the stack's configuration, ", ""),
+            problem: error.problem,
             remedy:
                 "Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or name a profile of ~/.osc/config.json that has access_key and " +
                 "secret_key (--profile).",

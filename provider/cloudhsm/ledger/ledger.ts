@@ -63,6 +63,12 @@ export function readLedger(text: string): Ledger {
     // atomic, and skipping the line would lose an operation.
     const content = text.trimEnd();
     const lines = content === "" ? [] : content.split(/\r?\n/);
+    if (lines.length > 0 && !lines.some((line) => entrySchema.safeParse(tryParseJson(line)).success))
+        throw new PortcullisError({
+            code: "InvalidInput",
+            problem: "The ledger has no valid entry, so it may be another kind of file. Nothing was run.",
+            remedy: "Check that the path names the ledger. If it does, restore it from Git, and find out who changed it.",
+        });
     const entries: LedgerEntry[] = [];
     const history = new History();
     for (const line of lines) {

@@ -95,7 +95,7 @@ function validateAgainstLedger(manifest: Manifest, context: ManifestContext): (M
             kind: "wrong-ledger",
             problem:
                 "The ledger lacks the entry that the manifest builds on: the ledger is out of date, or belongs to another cluster.",
-            remedy: "Commit the ledger that the manifest was written with. If that ledger is lost, write a new manifest, and have it approved.",
+            remedy: "Check that the path names this cluster's ledger. Commit the ledger that the manifest was written with. If that ledger is lost, write a new manifest, and have it approved.",
         },
     ];
 }

@@ -160,7 +160,7 @@ function resolveKeyPair(layers: readonly Layer[], profileSearch: ProfileSearch):
                 : ` (profiles that exist: ${joinNamesTruncated(profileNames, 10)})`;
         return rejectSetting(
             "accessKeyId",
-            "No access key and secret key were found in the stack's configuration, the environment or a profile" +
+            "No access key and secret key were found" +
                 (profileSearch.missingKeysReason === undefined
                     ? "."
                     : `: ${profileSearch.missingKeysReason}.`),

@@ -1,6 +1,6 @@
 /** Defines the errors of S3 calls, with a remedy for each common cause. */
 import { PortcullisError } from "../errors";
-import { explainAwsFailure } from "../https/aws-client";
+import { explainAwsFailure, isNetworkFailure } from "../https/aws-client";
 
 /** Thrown if an object that is read as text exceeds the size limit. */
 export class TextTooLong extends Error {}
@@ -34,7 +34,8 @@ export class StoreFailed extends PortcullisError {
         features?: StoreFeatures,
     ) {
         const reason = [code, message].filter((part) => part !== "").join(": ");
-        const explanation = explainAwsFailure(cause);
+        // The store need not be AWS, so a network failure gets its remedy below.
+        const explanation = isNetworkFailure(cause) ? undefined : explainAwsFailure(cause);
         super({
             code: "ServiceError",
             property: "bucket",

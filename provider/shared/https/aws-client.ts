@@ -1,6 +1,12 @@
 /** Builds the network settings for AWS SDK clients, because the SDK itself reads neither proxies nor CA bundles. */
 import http from "node:http";
-import { expandHome, resolveProfileChain, readProfiles, getSelectedProfile } from "../aws-profiles";
+import {
+    expandHome,
+    findUtf16File,
+    resolveProfileChain,
+    readProfiles,
+    getSelectedProfile,
+} from "../aws-profiles";
 import { PortcullisError } from "../errors";
 import { toShortLine } from "../text/one-line";
 import { getSystemCode } from "../error-code";
@@ -84,7 +90,16 @@ export function isThrottled(error: unknown): boolean {
     return $metadata?.httpStatusCode === 429 || THROTTLING_CODE.test(describeAwsError(error));
 }
 
-/** Explains an SDK error about throttling, the proxy, a CA bundle or the credential process. Undefined for others. */
+/** Checks whether a direct connection to the service failed. A failure of the proxy has its own explanation. */
+export function isNetworkFailure(error: unknown): boolean {
+    const reason = classifyErrorCode(getSystemCode(error));
+    return (
+        !(error instanceof TransportFailure) &&
+        ["refused", "reset", "timeout", "unknownHost"].includes(reason)
+    );
+}
+
+/** Explains an SDK error about throttling, the network, a CA bundle or a profile file. Undefined for others. */
 export function explainAwsFailure(error: unknown): Explanation | undefined {
     if (isThrottled(error)) return { why: "the service is throttling calls", remedy: THROTTLING_REMEDY };
     if (error instanceof PortcullisError && error.code === "InvalidConfiguration")
@@ -94,6 +109,18 @@ export function explainAwsFailure(error: unknown): Explanation | undefined {
             why: error.message,
             remedy: "Try again.",
         }));
+    const utf16File =
+        error instanceof Error && error.name === "CredentialsProviderError" ? findUtf16File() : undefined;
+    if (utf16File !== undefined)
+        return {
+            why: `no credentials were found, and ${utf16File} is UTF-16, which AWS's SDK cannot read`,
+            remedy: "Save it as UTF-8.",
+        };
+    if (isNetworkFailure(error))
+        return {
+            why: describeAwsError(error),
+            remedy: "Check that this machine can reach AWS, the region, and AWS_ENDPOINT_URL if it is set.",
+        };
     const code = getSystemCode(error);
     if (code === undefined || classifyErrorCode(code) !== "untrustedServer") return undefined;
     const path = readProfiles().get(getSelectedProfile())?.ca_bundle;

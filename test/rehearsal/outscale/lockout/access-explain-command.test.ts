@@ -297,7 +297,7 @@ describe("portcullis access explain", () => {
             "no keys",
             [],
             {},
-            "No access key and secret key were found in the environment or a profile. Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or name a profile of ~/.osc/config.json that has access_key and secret_key (--profile).",
+            "No access key and secret key were found. Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or name a profile of ~/.osc/config.json that has access_key and secret_key (--profile).",
         ],
         [
             "half of a pair",

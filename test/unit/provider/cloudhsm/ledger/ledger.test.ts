@@ -212,3 +212,7 @@ describe("the ledger's file", () => {
         expect(() => readLedger(text.replace(",", ",\r"))).toThrow("is invalid at line 1");
     });
 });
+
+test("another kind of file is first blamed on the path", () => {
+    expect(() => readLedger('{ "approvers": [] }\n')).toThrow("Check that the path names the ledger.");
+});

@@ -187,7 +187,7 @@ describe("refusals name the setting and the remedy", () => {
             "a file without the profile",
             { files: { [LEGACY]: { a: {} } } },
             "accessKeyId",
-            `environment or a profile: ${LEGACY} has no profile "default". Set OSC_ACCESS_KEY`,
+            `were found: ${LEGACY} has no profile "default". Set OSC_ACCESS_KEY`,
         ],
         [
             "keys outside of any profile",

@@ -10,7 +10,9 @@ test.each<[string, Given, readonly RegExp[]]>([
     [
         "no key",
         {},
-        [/^No access key and secret key were found .* The preview still works, but `pulumi up` will fail\.$/],
+        [
+            /^No access key and secret key were found\b.* The preview still works, but `pulumi up` will fail\.$/,
+        ],
     ],
     [
         "a certificate and its key that are not there, and a region",
