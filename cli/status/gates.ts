@@ -5,6 +5,7 @@ import { parseComponentUrn } from "../../provider/engine/stored-resources";
 import {
     isFullyKnown,
     listValidEntries,
+    listValues,
     readCondition,
     type Entry,
     type Gate,
@@ -111,8 +112,8 @@ function describeEntry(
         case "api": {
             if (read("certificate") === undefined) return {};
             // `how` has only the first few addresses.
-            const address = read("address");
-            return { expires: entry.notAfter ?? "unknown", ...(address && { limits: [`from ${address}`] }) };
+            const limits = listValues(entry.conditions.address).map((range) => `from ${range}`);
+            return { expires: entry.notAfter ?? "unknown", ...(limits.length > 0 && { limits }) };
         }
         case "sign-in": {
             const role = children.find(

@@ -1,4 +1,5 @@
 /** Finds the components whose last change of who gets in did not finish, and who may get in because of that. */
+import { splitGates } from "../../provider/shared/access/coverage";
 import { identifyChild } from "../../provider/engine/engine-names";
 import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken } from "../../provider/engine/stored-resources";
@@ -57,10 +58,13 @@ export function addUnsettled(
     for (const [urn, uncertain] of unsettled) {
         const { name = parseResourceName(urn), gates = [] } = byId.get(urn) ?? {};
         const settled = new Map(
-            gates.flatMap((gate) => gate.entries.map((entry) => [identify(entry, gate), entry])),
+            splitGates(gates, uncertain).flatMap((gate) =>
+                gate.entries.map((entry) => [identify(entry, gate), entry]),
+            ),
         );
+        const parts = splitGates(uncertain, gates);
         // A caller who gets in either way is listed once, and only their new rights are in doubt.
-        const marked = mapEntries(uncertain, (entry, gate) => {
+        const marked = mapEntries(parts, (entry, gate) => {
             const same = settled.get(identify(entry, gate));
             if (same === undefined) return { ...entry, how: [[formatHow(entry) + PERHAPS]] };
             const { rights, limits } =

@@ -2,9 +2,10 @@
  * Finds the subjects of AWS roles that strangers can meet, at issuers that give tokens to anyone with an account.
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/id_roles_providers_oidc_secure-by-default.html
  */
+import { restrictEntry } from "../shared/access/alternatives";
 import { canonicalJson } from "../shared/canonical-json";
-import { createCoverageCheck } from "../shared/access/coverage";
-import { APPLIES, readCondition, type Entry, type Gate } from "../shared/access/gate";
+import { createCoverageCheck, splitEntries } from "../shared/access/coverage";
+import { APPLIES, listAlternatives, readCondition, type Entry, type Gate } from "../shared/access/gate";
 import type { Removal } from "../shared/access/removals";
 import type { ReviewRequest } from "../shared/access/review";
 import { OPEN_TO_STRANGERS } from "../shared/access/table";
@@ -73,7 +74,7 @@ export function findOpenSubjects({
     entries,
 }: Pick<Gate, "title" | "entries">): Record<"text" | "remedy", string> | undefined {
     const subjects = entries
-        .filter(isOpen)
+        .flatMap(selectOpen)
         .map(({ who, conditions, isSecret }) =>
             isSecret === true ? "[secret]" : `${who} (role ${readCondition(conditions.role) ?? ""})`,
         );
@@ -95,7 +96,7 @@ const CHOSEN_ATTRIBUTES = ["clientId", "sessionName", "sourceIdentity", "hasSess
 export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRequest): readonly Removal[] {
     const listOpen = (gates: readonly Gate[]): Entry[] =>
         gates
-            .flatMap(({ entries }) => entries.filter(isOpen))
+            .flatMap(({ entries }) => entries.flatMap(selectOpen))
             .map((entry) => {
                 const own = Object.entries(entry.conditions).filter(
                     ([name]) => !CHOSEN_ATTRIBUTES.includes(name),
@@ -104,7 +105,9 @@ export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRe
             });
     const before = listOpen(deployed);
     const coverage = createCoverageCheck(before);
-    const opened = listOpen(planned).filter(({ conditions }) => coverage(conditions) !== "all");
+    const opened = splitEntries(listOpen(planned), before).filter(
+        ({ conditions }) => coverage(conditions) !== "all",
+    );
     const distinct = new Map(opened.map((entry) => [canonicalJson(entry.conditions), entry]));
     return [...distinct.values()].map(({ who, conditions, isSecret = false }, index) => ({
         kind: "opening",
@@ -116,17 +119,27 @@ export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRe
     }));
 }
 
-function isOpen({ conditions }: Entry): boolean {
+/** Returns the part of an entry in which no value pins the owner, if there is one. */
+function selectOpen(entry: Entry): Entry | [] {
+    const { conditions } = entry;
     const issuer = (readCondition(conditions.issuer) ?? "")
         .toLowerCase()
         .replaceAll(/^https:\/\/|[./]+$/g, "");
     const [, pins] = PUBLIC_ISSUERS.find(([pattern]) => pattern.test(issuer)) ?? [];
     // An entry has no subject if its role's trust policy could not be read. The gate lists that as unchecked.
-    if (pins === undefined || conditions.subject === undefined) return false;
-    return !Object.entries(conditions).some(([attribute, condition]) => {
-        const [claim, patterns] = readClaim(attribute, readCondition(condition) ?? "");
-        return pins.some(([claims, pin]) => claims.test(claim) && patterns.every((each) => pin.test(each)));
-    });
+    if (pins === undefined || conditions.subject === undefined) return [];
+    let open = entry;
+    for (const [attribute, condition] of Object.entries(conditions)) {
+        const unpinned = listAlternatives(condition).filter((alternative) => {
+            const [claim, patterns] = readClaim(attribute, readCondition(alternative) ?? "");
+            return !pins.some(
+                ([claims, pin]) => claims.test(claim) && patterns.every((each) => pin.test(each)),
+            );
+        });
+        if (unpinned.length === 0) return [];
+        open = restrictEntry(open, attribute, unpinned);
+    }
+    return open;
 }
 
 /** Returns a condition's claim, and the patterns of which one must match. Some conditions are only stored as text. */

@@ -1,7 +1,7 @@
 /** Answers a test's question "does this caller get in?", and refuses a question that has no clear answer. */
 import type { ComponentAccess } from "../../provider/read-access";
 import { admitsCaller, type Caller } from "../../provider/shared/access/admits";
-import { readCondition, type Gate } from "../../provider/shared/access/gate";
+import { listValues, type Gate } from "../../provider/shared/access/gate";
 import { invalidInput } from "../../provider/shared/errors";
 import { isRange } from "../../provider/shared/ranges";
 import { joinNames } from "../../provider/shared/text/join-names";
@@ -37,7 +37,7 @@ function parseTime(at: Date | string): Date {
 function expandSigningKey(caller: Caller, { entries }: Gate): Caller {
     const { signingKey = "" } = caller;
     if (signingKey === "") return caller;
-    const ids = entries.flatMap(({ conditions }) => readCondition(conditions.signingKey) ?? []);
+    const ids = entries.flatMap(({ conditions }) => listValues(conditions.signingKey));
     return { ...caller, signingKey: ids.find((id) => id.startsWith(signingKey)) ?? signingKey };
 }
 

@@ -1,14 +1,20 @@
 /** Describes who can sign in through FederatedCredentials, and what expires there (docs/adr/0043). */
+import { isDeepStrictEqual } from "node:util";
+import { describeCondition, SHORT_KEY_LENGTH, toAnyOf } from "../../../provider/shared/access/alternatives";
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
 import {
     APPLIES,
+    listAlternatives,
     listExceptions,
+    listValues,
     readCondition,
+    type Alternative,
     type Entry,
     type Gate,
     type Phrase,
 } from "../../../provider/shared/access/gate";
 import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
+import { sortDistinct } from "../../../provider/shared/group-by";
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
@@ -42,17 +48,8 @@ export interface TrustingRole
 /** Stands for a provider with another owner in the gate's `unmanaged`. No role can have this name. */
 export const SHARED_PROVIDER = "the provider";
 
-/** One alternative for a part of a sign-in, such as one of the client IDs. An entry combines one for each part. */
-interface Alternative {
-    readonly conditions: Entry["conditions"];
-    /** Its words in the table. */
-    readonly how?: readonly Phrase[];
-}
-
-const ANY: Alternative = { conditions: {} };
-/** Limits the entries of a role with several long lists, whose combinations would fill the stack's state. */
-export const MAX_COMBINATIONS = 256;
-export const SHORT_KEY_LENGTH = 8;
+/** What a sign-in must meet in one respect, such as its client ID, with the words for the table. */
+type Requirement = Pick<Entry, "conditions" | "how">;
 
 /** @param unknown the arguments of which only the known parts are given */
 export function describeGate(
@@ -62,7 +59,6 @@ export function describeGate(
     unknown: readonly string[] = [],
 ): Gate {
     const sortedRoles = [...roles].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
-    const credentials = listCredentials(provider);
     const isOidc = "oidc" in provider;
     const documents = isOidc ? {} : (provider.documents ?? {});
     const hasOwnRole = roles.some(({ adopt = false }) => !adopt);
@@ -70,7 +66,7 @@ export function describeGate(
         id: "sign-in",
         title: `AWS sign-in "${name}"`,
         entries: sortedRoles.flatMap((role) =>
-            listEntries(role, credentials, isOidc).map((entry) =>
+            listEntries(role, provider).map((entry) =>
                 // Nobody may use an adopted role, so it does not make up for the loss of the other roles.
                 role.adopt === true && hasOwnRole ? { ...entry, isAuxiliary: true } : entry,
             ),
@@ -84,8 +80,10 @@ export function describeGate(
             isOidc
                 ? "whether the issuer has these subjects and clients"
                 : "whom the identity provider gives these roles",
-            ...(!isOidc && credentials.length > 1 ? ["which key it signs with"] : []),
-            ...sortedRoles.flatMap(listUncheckedConditions),
+            ...(!isOidc && listCredentials(provider).length > 1 ? ["which key it signs with"] : []),
+            ...sortedRoles
+                .filter(({ isUnread }) => isUnread)
+                .map((role) => `whom the trust policy of the adopted role ${role.name} admits`),
         ],
         fix: isOidc
             ? "add the new subject, client ID or role beside the old one, deploy, and sign in with it before you remove the old one. For a new issuer, add a second FederatedCredentials with other role names."
@@ -96,7 +94,7 @@ export function describeGate(
     };
 }
 
-function listEntries(role: TrustingRole, credentials: readonly Alternative[], isOidc: boolean): Entry[] {
+function listEntries(role: TrustingRole, provider: TrustedProvider): Entry[] {
     const { name, principal, clientIds, isUnread = false } = role;
     if (principal !== undefined) {
         const conditions = {
@@ -114,91 +112,82 @@ function listEntries(role: TrustingRole, credentials: readonly Alternative[], is
             },
         ];
     }
-    const accepted = credentials.filter(({ conditions }) => {
-        const id = readCondition(conditions.clientId) ?? "";
-        return clientIds === undefined || clientIds.includes(id) || matchesAny(clientIds, id);
+    const isOidc = "oidc" in provider;
+    const parts = [requireProvider(provider, clientIds), ...(isUnread ? [] : listRequirements(role, isOidc))];
+    const conditions = Object.fromEntries(parts.flatMap((part) => Object.entries(part.conditions)));
+    if (Object.values(conditions).some((condition) => listAlternatives(condition).length === 0)) return [];
+    const toEntry = (who: string, caller: Requirement): Entry => ({
+        who,
+        how: [...caller.how, ...parts.flatMap(({ how }) => how)],
+        groups: [name],
+        conditions: { role: { equals: name }, ...caller.conditions, ...conditions },
     });
-    const subjects =
-        isOidc && !isUnread
-            ? listPatterns("subject", "", role.subjects ?? ["*"], role.excludedClaims?.sub)
-            : [ANY];
-    const parts = [accepted, ...(isUnread ? [] : listRoleParts(role, isOidc))];
-    const combinations = parts.reduce<readonly (readonly Alternative[])[]>(
-        (found, part) => found.flatMap((chosen) => part.map((alternative) => [...chosen, alternative])),
-        [[]],
-    );
-    return subjects.flatMap(({ conditions: own }) =>
-        combinations.map((chosen) => {
-            const subject = readCondition(own.subject)?.replace(/^\?\*$/, "*");
-            const caller: Phrase[] =
-                subject === undefined
-                    ? [[`role ${name}`, "role"]]
-                    : [
-                          [subject, "subject"],
-                          [`as role ${name}`, "role"],
-                      ];
-            return {
-                who: subject ?? `role ${name}`,
-                how: [
-                    ...caller,
-                    ...listExceptions(own.subject).map((each): Phrase => [`except ${each}`, "subject"]),
-                    ...chosen.flatMap(({ how = [] }) => how),
-                ],
-                groups: [role.name],
-                conditions: {
-                    role: { equals: role.name },
-                    ...own,
-                    ...Object.fromEntries(chosen.flatMap(({ conditions }) => Object.entries(conditions))),
-                },
-            };
-        }),
-    );
+    if (!isOidc || isUnread)
+        return [toEntry(`role ${name}`, { conditions: {}, how: [[`role ${name}`, "role"]] })];
+    return listPatterns(role.subjects ?? ["*"], role.excludedClaims?.sub).map((subject) => {
+        const who = readCondition(subject)?.replace(/^\?\*$/, "*") ?? "";
+        const exceptions = listExceptions(subject).map((each): Phrase => [`except ${each}`, "subject"]);
+        return toEntry(who, {
+            conditions: { subject },
+            how: [[who, "subject"], [`as role ${name}`, "role"], ...exceptions],
+        });
+    });
 }
 
-/** Lists what the provider accepts: a token for one of the clients, or an assertion signed with one of the keys. */
-export function listCredentials(
-    provider: TrustedProvider,
-): readonly (Alternative & { readonly name: string })[] {
+/**
+ * Describes what the provider accepts: a token for one of the clients, or an assertion signed with one of the keys.
+ * @param clientIds patterns for the clients that a role admits. Default: all.
+ */
+function requireProvider(provider: TrustedProvider, clientIds?: readonly string[]): Requirement {
+    const requireAny = (
+        issuer: string,
+        attribute: string,
+        ids: readonly string[],
+        common: Entry["conditions"],
+    ): Requirement => {
+        const { conditions, how } = requireOneOf(
+            attribute,
+            ids.map((equals) => ({ equals })),
+        );
+        return {
+            conditions: { ...common, issuer: { equals: issuer }, ...conditions },
+            how: [[`from ${issuer}`, "issuer"], ...how],
+        };
+    };
     if ("oidc" in provider) {
-        const { issuer, clientIds } = provider.oidc;
-        return sortDistinct(clientIds).map((clientId) => ({
-            conditions: {
-                protocol: { equals: "oidc" },
-                issuer: { equals: issuer },
-                clientId: { equals: clientId },
-            },
-            how: [
-                [`from ${issuer}`, "issuer"],
-                [`client ${clientId}`, "clientId"],
-            ],
-            name: `the client ID ${clientId}`,
-        }));
+        const accepted = provider.oidc.clientIds.filter(
+            (id) => clientIds === undefined || clientIds.includes(id) || matchesAny(clientIds, id),
+        );
+        return requireAny(provider.oidc.issuer, "clientId", accepted, { protocol: { equals: "oidc" } });
     }
     // The assertion names the provider's ARN, so it fails at a provider with another name.
     const common = { protocol: { equals: "saml" }, providerName: { equals: provider.samlName } };
     if (provider.documents === undefined)
-        return [
-            {
-                conditions: common,
-                how: [[`from the provider ${provider.samlName}`, "providerName"]],
-                name: "its keys",
-            },
-        ];
+        return { conditions: common, how: [[`from the provider ${provider.samlName}`, "providerName"]] };
     const summaries = Object.values(provider.documents).flatMap(
         (text) => (typeof text === "string" ? summarizeMetadata(text) : undefined) ?? [],
     );
-    // Validation has ensured that all documents have the same entity ID.
-    const entityId = summaries[0]?.entityId ?? "";
     // Expired certificates count too: IAM does not evaluate their dates.
     const keyIds = summaries.flatMap(({ certificates }) => certificates.map(({ keyId }) => keyId));
-    return sortDistinct(keyIds).map((keyId) => ({
-        conditions: { ...common, issuer: { equals: entityId }, signingKey: { equals: keyId } },
-        how: [
-            [`from ${entityId}`, "issuer"],
-            [`key ${keyId.slice(0, SHORT_KEY_LENGTH)}`, "signingKey"],
-        ],
-        name: `the signing key ${keyId.slice(0, SHORT_KEY_LENGTH)} of ${entityId}`,
-    }));
+    // Validation has ensured that all documents have the same entity ID.
+    return requireAny(summaries[0]?.entityId ?? "", "signingKey", keyIds, common);
+}
+
+/** Names the provider's client IDs or signing keys. */
+export function listCredentials(provider: TrustedProvider): readonly string[] {
+    const { issuer, clientId, signingKey } = requireProvider(provider).conditions;
+    if (issuer === undefined) return ["its keys"];
+    return [
+        ...listValues(clientId).map((id) => `the client ID ${id}`),
+        ...listValues(signingKey).map(
+            (id) => `the signing key ${id.slice(0, SHORT_KEY_LENGTH)} of ${readCondition(issuer) ?? ""}`,
+        ),
+    ];
+}
+
+/** Returns whether two providers accept the same tokens or assertions. */
+export function acceptsSame(provider: TrustedProvider, other: TrustedProvider): boolean {
+    return isDeepStrictEqual(requireProvider(provider), requireProvider(other));
 }
 
 /** Returns whether the identity provider of deployed roles would accept other tokens or assertions. */
@@ -207,83 +196,59 @@ export function changesIdentityProvider(deployed: readonly Gate[], planned: read
         sortDistinct(
             gates
                 .flatMap(({ entries }) => entries.filter(({ conditions }) => !conditions.principal))
-                .map(({ conditions: { issuer, clientId, providerName, signingKey } }) =>
-                    JSON.stringify([issuer, clientId, providerName, signingKey]),
+                .flatMap(({ conditions: { issuer, clientId, providerName, signingKey } }) =>
+                    listValues(clientId ?? signingKey ?? providerName).map((id) =>
+                        JSON.stringify([issuer, providerName, id]),
+                    ),
                 ),
         ).join();
     const before = listAccepted(deployed);
     return before !== "" && before !== listAccepted(planned);
 }
 
-/** Lists the alternatives for the role's path and for each condition of its trust policy, except the subject. */
-function listRoleParts(role: TrustingRole, isOidc: boolean): readonly (readonly Alternative[])[] {
+/** Lists the role's path and each condition of its trust policy, except the subject. */
+function listRequirements(role: TrustingRole, isOidc: boolean): readonly Requirement[] {
     const { path = "/", allowSessionTags = false, encryptedAssertions = false, signInRegions } = role;
-    const { sessionNames, sourceIdentities } = hasTooManyCombinations(role)
-        ? { sessionNames: undefined, sourceIdentities: role.sourceIdentities && ["*"] }
-        : role;
-    const { claims = {}, excludedClaims = {}, restrictions = [] } = role;
-    const restrict = (text: string): Alternative[] => [
-        { conditions: { [text]: { equals: APPLIES } }, how: [[text, text]] },
-    ];
-    const claimParts = sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
-        .filter((claim) => claim !== "sub")
-        .map((claim) => {
-            const alternatives = listPatterns(claim, claim, claims[claim], excludedClaims[claim]);
-            return alternatives.length > 1 && hasTooManyCombinations(role)
-                ? restrict(alternatives.map(({ how }) => how?.[0]?.[0]).join(" or "))
-                : alternatives;
-        });
-    const allowFeature = (attribute: string, isAllowed: boolean, text: string): Alternative[] => [
+    const {
+        sessionNames = ["*"],
+        sourceIdentities,
+        claims = {},
+        excludedClaims = {},
+        restrictions = [],
+    } = role;
+    const allowFeature = (attribute: string, isAllowed: boolean, text: string): Requirement =>
         isAllowed
             ? { conditions: {}, how: [[text, attribute]] }
-            : { conditions: { [attribute]: { equals: "false" } } },
-    ];
-    const commonParts: Alternative[][] = [
-        [
-            {
-                conditions: { rolePath: { equals: path } },
-                ...(path !== "/" && { how: [[`path ${path}`, "rolePath"]] }),
-            },
-        ],
-        sessionNames === undefined || sessionNames.includes("*")
-            ? [ANY]
-            : listPatterns("sessionName", "session name", sessionNames),
+            : { conditions: { [attribute]: { equals: "false" } }, how: [] };
+    const common: Requirement[] = [
+        {
+            conditions: { rolePath: { equals: path } },
+            how: path === "/" ? [] : [[`path ${path}`, "rolePath"]],
+        },
+        ...(sessionNames.includes("*") ? [] : [requireOneOf("sessionName", listPatterns(sessionNames))]),
         sourceIdentities === undefined
-            ? [{ conditions: { sourceIdentity: { equals: "" } } }]
-            : listPatterns("sourceIdentity", "source identity", sourceIdentities),
+            ? { conditions: { sourceIdentity: { equals: "" } }, how: [] }
+            : requireOneOf("sourceIdentity", listPatterns(sourceIdentities)),
         allowFeature("hasSessionTags", allowSessionTags, "session tags allowed"),
-        ...claimParts,
-        ...restrictions.map(restrict),
+        ...sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
+            .filter((claim) => claim !== "sub")
+            .map((claim) => requireOneOf(claim, listPatterns(claims[claim], excludedClaims[claim]))),
+        ...restrictions.map((text): Requirement => ({
+            conditions: { [text]: { equals: APPLIES } },
+            how: [[text, text]],
+        })),
     ];
-    if (isOidc) return commonParts;
+    if (isOidc) return common;
     return [
-        ...commonParts,
-        signInRegions === undefined
-            ? [ANY]
-            : listPatterns("signInRegion", "sign-in page", ["global", ...signInRegions]),
+        ...common,
+        ...(signInRegions ? [requireOneOf("signInRegion", listPatterns(["global", ...signInRegions]))] : []),
         allowFeature("isEncrypted", encryptedAssertions, "encryption allowed"),
     ];
 }
 
-function hasTooManyCombinations({
-    subjects,
-    sessionNames,
-    sourceIdentities,
-    claims = {},
-}: TrustingRole): boolean {
-    const lengths = [subjects, sessionNames, sourceIdentities, ...Object.values(claims)].map(
-        (list) => list?.length ?? 1,
-    );
-    return lengths.reduce((product, length) => product * length) > Math.max(MAX_COMBINATIONS, ...lengths);
-}
-
-function listUncheckedConditions(role: TrustingRole): readonly string[] {
-    if (role.isUnread === true) return [`whom the trust policy of the adopted role ${role.name} admits`];
-    return hasTooManyCombinations(role)
-        ? [
-              `who has which of the many ${role.claims ? "claims, " : ""}session names and source identities of the role ${role.name}`,
-          ]
-        : [];
+function requireOneOf(attribute: string, alternatives: readonly Alternative[]): Requirement {
+    const condition = toAnyOf(alternatives);
+    return { conditions: { [attribute]: condition }, how: [describeCondition(attribute, condition)] };
 }
 
 /**
@@ -291,8 +256,6 @@ function listUncheckedConditions(role: TrustingRole): readonly string[] {
  * @param patterns undefined if the value may also be missing
  */
 function listPatterns(
-    attribute: string,
-    label: string,
     patterns: readonly string[] | undefined,
     excluded: readonly string[] = [],
 ): Alternative[] {
@@ -302,23 +265,13 @@ function listPatterns(
             patternsOverlap(parsePattern(each), parsePattern(like)),
         );
         if (matchesAny(except, like)) return [];
-        const condition = /[*?]/.test(like)
-            ? { like, ...(except.length > 0 && { except }) }
-            : { equals: like };
-        return {
-            conditions: { [attribute]: condition },
-            how: [[[`${label} ${pattern}`, ...except].join(" except "), attribute]],
-        };
+        return /[*?]/.test(like) ? { like, ...(except.length > 0 && { except }) } : { equals: like };
     });
 }
 
 /** A value that is present is never empty, which keeps "*" apart from a missing one. */
 export function requirePresence(pattern: string): string {
     return pattern.replace(/^\*+$/, "?*");
-}
-
-function sortDistinct(values: readonly string[]): readonly string[] {
-    return [...new Set(values)].sort();
 }
 
 /** People sign in by SAML. With OpenID Connect, a subject may be a pipeline's. */

@@ -66,9 +66,9 @@ export function describeDeployed(
     const adopted = new Set(declared.roles.flatMap((role) => (role.adopt ? role.name : [])));
     // Under users' mocks, the state of an adopted role has only what the program declares.
     const roles = new Map([
-        ...(gate && !changesHands ? [] : filterRoles(children)).map(
-            ({ suffix, outputs }) => [suffix, adopted.has(suffix) ? {} : outputs] as const,
-        ),
+        ...filterRoles(children)
+            .filter(({ suffix }) => !gate || changesHands || isAbridged(gate, suffix))
+            .map(({ suffix, outputs }) => [suffix, adopted.has(suffix) ? {} : outputs] as const),
         ...[...existing.roles].map(([role, { properties }]) => [role, properties] as const),
     ]);
     const ways = [...roles].flatMap(([role, properties]) => readRole(role, properties, provider));
@@ -166,4 +166,9 @@ export function listAdoptionWarnings(
         if (list.length === 0) return [];
         return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`;
     });
+}
+
+/** Up to release 0.6.0, the record left out the lists of a role with many combinations, and had only this note of it. */
+function isAbridged({ unchecked = [] }: Gate, role: string): boolean {
+    return unchecked.some((note) => note.endsWith(` source identities of the role ${role}`));
 }

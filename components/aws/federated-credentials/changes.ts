@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subjects";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
-import { readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
+import { listValues, readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { AccessDeclaration } from "../../shared/access/facts";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
@@ -229,10 +229,9 @@ function findLostSessionName(deployed: readonly Gate[], planned: readonly Gate[]
     const listNames = (gates: readonly Gate[]) =>
         gates
             .flatMap(({ entries }) => entries.filter(({ conditions }) => conditions.clientId))
-            .map(({ conditions: { role, sessionName } }) => [
-                readCondition(role),
-                readCondition(sessionName),
-            ]);
+            .flatMap(({ conditions: { role, sessionName = { like: "*" } } }) =>
+                listValues(sessionName).map((name) => [readCondition(role), name]),
+            );
     const before = listNames(deployed);
     const isNew = (way: unknown): boolean => !before.some((each) => String(each) === String(way));
     const roles = before

@@ -19,10 +19,8 @@ const PUBLIC_ITEM = /^the (principal|action|path|longest|description|tag) /;
 
 export function compareProvider(properties: Properties, planned: TrustedProvider, tags: unknown): Removal {
     const existing = readProvider(properties);
-    const kept = listCredentials(planned).map(({ name }) => name);
-    const names = existing
-        ? listCredentials(existing).map(({ name }) => name)
-        : ["its settings, which could not be read"];
+    const kept = listCredentials(planned);
+    const names = existing ? listCredentials(existing) : ["its settings, which could not be read"];
     return {
         from: "the identity provider",
         items: [...names.filter((name) => !kept.includes(name)), ...listLostTags(properties.tags, tags)],

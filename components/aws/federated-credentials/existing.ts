@@ -1,14 +1,13 @@
 /** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0082). */
-import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
-import { readCondition, type Gate } from "../../../provider/shared/access/gate";
+import { listValues, readCondition, type Gate } from "../../../provider/shared/access/gate";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../shared/access/stored-access";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { mergeTags } from "../../shared/iam-role";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { listCredentials, SHARED_PROVIDER, type TrustedProvider } from "./access";
+import { acceptsSame, SHARED_PROVIDER, type TrustedProvider } from "./access";
 import type { CheckContext } from "./context";
 import { filterRoles, readProvider, type Properties } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
@@ -69,8 +68,8 @@ export async function readExisting(
     const needsClients = isNew || readsRoles || listMissingClients(deployed, planned).length > 0;
     const readsProvider = adoptsProvider || (isShared && arn !== undefined && needsClients);
     const providerArn = String(arn ?? deployed?.arn);
-    const [before, after] = [readProvider(deployed) ?? planned, planned].map(listCredentials);
-    const heldArn = adoptsProvider || !isDeepStrictEqual(before, after) ? providerArn : undefined;
+    const heldArn =
+        adoptsProvider || !acceptsSame(readProvider(deployed) ?? planned, planned) ? providerArn : undefined;
     const provider = (readsRoles || readsProvider) && !isShared ? await findAwsProvider(heldArn) : undefined;
     const options = { name, parent, provider };
     const found = roles.map(async ({ name: role, mustRead, settings, ...others }) => {
@@ -125,7 +124,7 @@ export function listMissingClients(
 /** While all roles have `adopt`, a client ID may be used by none of them. No table would then show its loss. */
 function dropsOthersClient(provider: Properties | undefined, planned: TrustedProvider, gate?: Gate): boolean {
     if (gate?.unmanaged?.includes(SHARED_PROVIDER) !== false || !("oidc" in planned)) return false;
-    const used = gate.entries.map(({ conditions }) => readCondition(conditions.clientId));
+    const used = gate.entries.flatMap(({ conditions }) => listValues(conditions.clientId));
     return listKnownTexts(provider?.clientIdLists).some(
         (id) => ![...used, ...planned.oidc.clientIds].includes(id),
     );

@@ -1,7 +1,7 @@
 /** Lists what expires in a FederatedCredentials. */
+import { SHORT_KEY_LENGTH } from "../../../provider/shared/access/alternatives";
 import type { Expiry } from "../../../provider/shared/access/gate";
 import { EXPIRED_SAML_STEP } from "../../../provider/shared/access/stored/record";
-import { SHORT_KEY_LENGTH } from "./access";
 import { summarizeMetadata } from "./saml-metadata";
 import { nameArgument } from "../../../provider/shared/text/naming";
 

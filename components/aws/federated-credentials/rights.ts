@@ -7,6 +7,7 @@ import { digestValue } from "../../../provider/shared/access/confirmation";
 import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import {
     applyTotalDenial,
+    hasOnlyDigest,
     isAboutEverything,
     isStatement,
     normalizeRights,
@@ -195,8 +196,7 @@ export function readInlinePolicies(
 
 /** Records of releases up to 0.6.0 have only a digest of each condition. The deployed policies have the rest. */
 function spellOutProvisos(gates: readonly Gate[], children: readonly DeployedChild[]): Gate[] {
-    const isDigest = (right: Right): boolean =>
-        isStatement(right) && Object.values(right.proviso?.parts ?? {}).includes(null);
+    const isDigest = (right: Right): boolean => isStatement(right) && hasOnlyDigest(right);
     const roles = new Set(gates.flatMap(({ entries }) => entries.flatMap(({ role }) => role ?? [])));
     const outdated = [...roles].filter(({ rights = [], limits = [] }) =>
         [...rights, ...limits].some(isDigest),
@@ -216,7 +216,11 @@ function spellOutProvisos(gates: readonly Gate[], children: readonly DeployedChi
     const spelt = new Map(
         outdated.map((role) => [
             role,
-            { ...role, rights: role.rights?.map(spellOut), limits: role.limits?.map(spellOut) },
+            {
+                ...role,
+                rights: role.rights && normalizeRights(role.rights.map(spellOut)),
+                limits: role.limits && normalizeRights(role.limits.map(spellOut)),
+            },
         ]),
     );
     return mapEntries(gates, (entry) =>

@@ -13,11 +13,9 @@ import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
 import { createRole, mergeTags } from "../../shared/iam-role";
-import { listClauses } from "../../../provider/shared/iam-statements";
-import { MAX_COMBINATIONS } from "./access";
 import { ROLE_TYPE, selectBoundary } from "./rights";
 import { createChildReader, type Setting } from "../../shared/access/gains";
-import { readLifetime, readList, readText } from "../../shared/access/setting-values";
+import { readLifetime, readText } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { withoutByteOrderMark } from "../../../provider/shared/json";
@@ -107,7 +105,6 @@ function createInlinePolicies(
 
 const SESSION = { read: readLifetime, so: "sessions last longer" };
 const TAG = { read: readText("none"), lifted: "the role's policies that test this tag may allow more" };
-const PATTERNS = { read: readList(), so: "more sign-ins are accepted" };
 
 /** Compares each role's longest session, and the tags that its deployed inline policies test. */
 export function listRoleSettings(
@@ -123,14 +120,7 @@ export function listRoleSettings(
         })),
     );
     return roles.flatMap((args): Setting[] => {
-        const {
-            label,
-            formerNames,
-            maxSessionDuration,
-            tags,
-            sessionNames = ["*"],
-            sourceIdentities = [],
-        } = args;
+        const { label, formerNames, maxSessionDuration, tags } = args;
         // A new name takes over from the role that has a former one.
         const name = [args.name, ...formerNames].find((each) => read(each, "name")) ?? args.name;
         const compareTag = ({ key }: { readonly key: string }): Setting => [
@@ -139,19 +129,6 @@ export function listRoleSettings(
             pulumi.output(mergeTags(commonTags ?? {}, tags)).apply((all) => findTag(all, key)),
             TAG,
         ];
-        const trust = read(name, "assumeRolePolicy");
-        const conditions = listClauses(trust?.value)[0]?.conditions ?? [];
-        const comparePatterns = (argument: string, key: string, planned: unknown): Setting => {
-            const value = conditions.find((each) => each.key === key)?.values ?? ["*"];
-            return [`roles["${label}"].${argument}`, { ...trust, value }, planned, PATTERNS];
-        };
-        // The entries of a role with too many combinations leave these lists out.
-        const hasTooMany =
-            conditions.reduce((product, { values }) => product * values.length, 1) > MAX_COMBINATIONS;
-        const patterns = [
-            comparePatterns("sessionNames", "sts:rolesessionname", sessionNames),
-            comparePatterns("sourceIdentities", "sts:sourceidentity", sourceIdentities),
-        ];
         return [
             [
                 `roles["${label}"].maxSessionDuration`,
@@ -159,7 +136,6 @@ export function listRoleSettings(
                 maxSessionDuration,
                 SESSION,
             ],
-            ...(hasTooMany ? patterns : []),
             ...tested.filter(({ role }) => role === name).map(compareTag),
         ];
     });

@@ -1,4 +1,5 @@
 /** Marks the entries and the rights that were derived from secrets, so that no table shows them. */
+import { splitGates } from "../../../provider/shared/access/coverage";
 import {
     formatHow,
     mapEntries,
@@ -14,7 +15,9 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 export function markSecrets(complete: Access, nonSecret: Access): Access {
     const identify = ({ role: _role, hasAllRights: _all, isSecret: _secret, ...caller }: Entry): string =>
         canonicalJson(caller);
-    const known = new Map(listNonSecret(nonSecret.gates).map((entry) => [identify(entry), entry]));
+    // A list may have secret values beside others. Both sides are split alike, so that their parts match.
+    const split = ({ gates }: Access): Gate[] => splitGates(gates, nonSecret.gates);
+    const known = new Map(listNonSecret(split(nonSecret)).map((entry) => [identify(entry), entry]));
     // The entries of one role must go on sharing one object.
     const roles = new Map<Role, Role>();
     const mark = (entry: Entry): Entry => {
@@ -26,7 +29,7 @@ export function markSecrets(complete: Access, nonSecret: Access): Access {
         roles.set(role, marked);
         return { ...entry, isSecret: true, role: marked };
     };
-    return { ...complete, gates: mapEntries(complete.gates, mark) };
+    return { ...complete, gates: mapEntries(split(complete), mark) };
 }
 
 /** A revision may rebuild entries from the deployed children, which do not show what was secret. */
@@ -35,8 +38,8 @@ export function inheritSecrecy(revised: readonly Gate[], recorded: readonly Gate
     return revised.flatMap((gate) => {
         const original = recorded.find(({ id }) => id === gate.id);
         if (original?.entries.some(({ isSecret }) => isSecret) !== true) return gate;
-        const known = new Set(listNonSecret([original]).map(identify));
-        return markSecretEntries([gate], (entry) => !known.has(identify(entry)));
+        const known = new Set(listNonSecret(splitGates([original], recorded)).map(identify));
+        return markSecretEntries(splitGates([gate], recorded), (entry) => !known.has(identify(entry)));
     });
 }
 

@@ -1,5 +1,6 @@
 /** Describes who gets in with the certificates of SshCertificates, from its arguments or its deployed children. */
 import { z } from "zod";
+import { toAnyOf } from "../../../provider/shared/access/alternatives";
 import type { PlannedInputs } from "../../../provider/engine/resource";
 import type { Access, Gate } from "../../../provider/shared/access/gate";
 import { SETTINGS_VARIABLE } from "../../../workloads/ssh/certificates/settings";
@@ -90,13 +91,11 @@ function describeGates(
     unknown: string[] = [],
 ): Gate[] {
     const entries = issuances.flatMap(({ authority, principals, sourceAddresses, command }) => {
-        const addresses =
-            sourceAddresses.length === 0 ? [undefined] : sourceAddresses.map((within) => ({ within }));
+        const address =
+            sourceAddresses.length === 0 ? undefined : toAnyOf(sourceAddresses.map((within) => ({ within })));
         const hasForcedCommand = command !== undefined;
         return principals.flatMap((principal) =>
-            addresses.flatMap((address) =>
-                tags.map((tag) => buildLoginEntry({ principal, authority, address, tag, hasForcedCommand })),
-            ),
+            tags.map((tag) => buildLoginEntry({ principal, authority, address, tag, hasForcedCommand })),
         );
     });
     // With Vault, callers only get the list of workers, without which `portcullis ssh` cannot log in.

@@ -1,4 +1,5 @@
 /** Describes VaultAccess's two gates: the people who sign in by OpenID Connect, and the workloads that do by JWT. */
+import { describeCondition, toAnyOf } from "../../../provider/shared/access/alternatives";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import type { GateChange } from "../../../provider/shared/access/compare";
@@ -10,6 +11,7 @@ import {
     type Phrase,
 } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
+import { groupBy } from "../../../provider/shared/group-by";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
 import { nameArgument, nameProperty, quoteArgument } from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
@@ -81,21 +83,19 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
     const { mount, issuer, clientId, groupsClaim, mfa, groups } = people;
     // A removed scope may take the groups with it.
     const scopes = listScopes(people.scopes).sort().join(" ");
-    const factors = mfa?.values.map((value) => ({ mfa: `${mfa.claim}=${value}` })) ?? [{}];
+    const factors = mfa && { mfa: toAnyOf(mfa.values.map((value) => ({ equals: `${mfa.claim}=${value}` }))) };
     const role = toLimitedRole(people.limits);
     const entries = groups.flatMap(({ label, name: group, administrators, policies }) => {
         if (issuer === UNKNOWN || clientId === UNKNOWN || group === UNKNOWN) return [];
         const client = { namespace, authMount: mount, issuer, clientId, groupsClaim, scopes };
-        return normalizePolicies(listKnown(policies), administrators).flatMap((policy) =>
-            factors.map((factor): Entry => ({
-                who: label,
-                how: [describePolicy(policy), [mfa ? "with MFA" : "MFA not checked", "mfa"]],
-                groups: [policy],
-                ...(role && { role }),
-                ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
-                conditions: requireValues({ ...client, group, policy, ...factor }),
-            })),
-        );
+        return normalizePolicies(listKnown(policies), administrators).map((policy): Entry => ({
+            who: label,
+            how: [describePolicy(policy), [mfa ? "with MFA" : "MFA not checked", "mfa"]],
+            groups: [policy],
+            ...(role && { role }),
+            ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
+            conditions: { ...requireValues({ ...client, group, policy }), ...factors },
+        }));
     });
     return {
         id: PEOPLE_GATE,
@@ -145,30 +145,32 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
     const keyIds = listKnown(publicKeys).flatMap((text) =>
         parseSigningKeys(text, "publicKeys").map(({ id }) => id),
     );
-    const keys = publicKeys === undefined ? [{}] : [...new Set(keyIds)].sort().map((key) => ({ key }));
+    if (publicKeys !== undefined && keyIds.length === 0) return [];
+    const keys = publicKeys && { key: toAnyOf(keyIds.map((equals) => ({ equals }))) };
     const ranges = listKnown(boundCidrs).map((cidr) => formatCidr(parseRange(cidr)));
-    const sources = boundCidrs === undefined ? [undefined] : [...new Set(ranges)].sort();
+    const sources =
+        boundCidrs === undefined
+            ? [{ isDrill: false, address: undefined }]
+            : [...groupBy(ranges.toSorted(), isDrillRange)].map(([isDrill, own]) => ({
+                  isDrill,
+                  address: toAnyOf(own.map((within) => ({ within }))),
+              }));
     const limited = toLimitedRole(settings.limits);
     return normalizePolicies(listKnown(policies)).flatMap((policy) =>
-        keys.flatMap((key) =>
-            sources.map((range): Entry => ({
-                who: serviceAccount,
-                how: [
-                    [`of ${label}`],
-                    describePolicy(policy),
-                    ...(range === undefined ? [] : [[`from ${range}`, "address"] satisfies Phrase]),
-                ],
-                groups: [label, role, policy],
-                ...(limited && { role: limited }),
-                ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
-                conditions: {
-                    ...requireValues({ ...login, policy, ...key }),
-                    ...(range !== undefined && { address: { within: range } }),
-                },
-                // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
-                ...(range !== undefined && isDrillRange(range) && { isAuxiliary: true }),
-            })),
-        ),
+        sources.map(({ isDrill, address }): Entry => ({
+            who: serviceAccount,
+            how: [
+                [`of ${label}`],
+                describePolicy(policy),
+                ...(address ? [describeCondition("address", address)] : []),
+            ],
+            groups: [label, role, policy],
+            ...(limited && { role: limited }),
+            ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
+            conditions: { ...requireValues({ ...login, policy }), ...keys, ...(address && { address }) },
+            // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
+            ...(isDrill && { isAuxiliary: true }),
+        })),
     );
 }
 

@@ -1,7 +1,7 @@
 /** Pairs what Vault verifies tokens with, and how long its own last, with the auth method at the same mount. */
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { digestValue } from "../../../provider/shared/access/confirmation";
-import { readCondition } from "../../../provider/shared/access/gate";
+import { listValues, readCondition } from "../../../provider/shared/access/gate";
 import { CA_BUNDLE, type ReadChild, type Setting } from "../../shared/access/gains";
 import { listNonSecret } from "../../shared/access/secret-entries";
 import { readAuthorities, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
@@ -50,10 +50,7 @@ export function listSignInSettings(
         found[path] && { value: found[path][field] || undefined };
     const conditions = listNonSecret(recorded).map((entry) => entry.conditions);
     const nonSecret = new Set([
-        ...conditions.flatMap(({ issuer, key }) => [
-            readCondition(issuer),
-            nameKey(readCondition(key) ?? ""),
-        ]),
+        ...conditions.flatMap(({ issuer, key }) => [readCondition(issuer), ...listValues(key).map(nameKey)]),
         ...Object.values(settings).flatMap(({ value, isSecret }) => (isSecret === true ? [] : value)),
     ]);
     /** The provider marks a method's whole configuration as secret. The record tells which of its values are not. */

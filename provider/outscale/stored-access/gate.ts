@@ -1,5 +1,6 @@
 /** Describes the access rules in a stack's state as a gate, with the attributes `address` and `certificate`. */
 import { z } from "zod";
+import { toAnyOf } from "../../shared/access/alternatives";
 import {
     parseResources,
     type AccessPart,
@@ -125,9 +126,8 @@ function listEntries(
         ),
     );
     if (ipRanges.length === 0) return entries;
-    return entries.flatMap((entry) =>
-        ipRanges.map((within) => ({ ...entry, conditions: { ...entry.conditions, address: { within } } })),
-    );
+    const address = toAnyOf(ipRanges.map((within) => ({ within })));
+    return entries.map((entry) => ({ ...entry, conditions: { ...entry.conditions, address } }));
 }
 
 export function describeAddress(range: string): string {

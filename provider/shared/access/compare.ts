@@ -1,7 +1,8 @@
 /** Compares a gate with its last finished deployment, to find who gains and who loses access. */
+import { subtractEntries } from "./alternatives";
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
-import { createCoverageCheck, listOverlapping } from "./coverage";
+import { createCoverageCheck, hasAlternatives, listOverlapping, splitEntries } from "./coverage";
 import { isHidden, listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
@@ -18,9 +19,9 @@ export interface GateChange {
     /** The planned gate. */
     readonly gate: Gate;
 
-    /** The entries that are valid today. */
+    /** The entries that are valid today, split where the change treats their alternatives differently. */
     readonly before: readonly Entry[];
-    /** The planned entries that are valid today. */
+    /** The planned entries that are valid today, split likewise. */
     readonly after: readonly Entry[];
     /** The planned entries that admit someone who is not admitted today, now or from a later date. */
     readonly gained: readonly Entry[];
@@ -43,18 +44,22 @@ export function compareGates(
         .map((gate): Gate => ({ ...gate, entries: [], unknown: [] }));
     return [...planned, ...removed].map((gate) => {
         const last = deployed.find(({ id }) => id === gate.id);
-        const [before, after] = [listValidEntries(last, now), listValidEntries(gate, now)];
-        const [changedBefore, changedAfter] = [excludeEqual(before, after), excludeEqual(after, before)];
+        const [valid, next] = [listValidEntries(last, now), listValidEntries(gate, now)];
+        const [before, after] = [splitEntries(valid, next), splitEntries(next, valid)];
+        const [changedBefore, changedAfter] = [excludeEqual(before, next), excludeEqual(after, valid)];
         const [coverageBefore, coverageAfter] = [
-            createCoverageCheck(before),
-            createCoverageCheck(after.map(toRule)),
+            createCoverageCheck(valid),
+            createCoverageCheck(next.map(toRule)),
         ];
         const coverages = changedBefore.map((entry) => coverageAfter(toCaller(entry).conditions));
         const kept = changedBefore.filter((_entry, index) => coverages[index] !== "none");
         // No later deployment would show a credential that only becomes valid after this one.
         const listFuture = (each?: Gate) =>
             each?.entries.filter(({ notBefore = "" }) => new Date(notBefore) > now) ?? [];
-        const added = [...changedAfter, ...excludeEqual(listFuture(gate), listFuture(last))];
+        const added = [
+            ...changedAfter,
+            ...splitEntries(excludeEqual(listFuture(gate), listFuture(last)), valid),
+        ];
         const gained = added.filter(({ conditions }) => coverageBefore(conditions) !== "all");
         // An entry that admits nobody new may still last longer than one that stays, as a renewed CA does.
         const [unchanged, covered] = [excludeEqual(before, changedBefore), excludeEqual(added, gained)];
@@ -82,25 +87,44 @@ export function compareGates(
 export function takesAway(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
     const listWays = (gates: readonly Gate[]) =>
         gates.flatMap(({ id, entries }) =>
-            entries.map(({ who, conditions, role, notBefore = "", notAfter = "" }) => ({
-                key: canonicalJson([id, who, conditions, notBefore, notAfter]),
-                role,
+            entries.map((entry) => ({
+                key: canonicalJson([id, entry.who, entry.notBefore ?? "", entry.notAfter ?? ""]),
+                entry,
             })),
         );
-    const kept = groupBy(listWays(planned), ({ key }) => key);
+    const kept = new Map(
+        [...groupBy(listWays(planned), ({ key }) => key)].map(([key, ways]) => [
+            key,
+            ways.map(({ entry }) => entry),
+        ]),
+    );
     const includes = (next: Role | undefined, role: Role | undefined): boolean =>
         identifyRole(next) === identifyRole(role) ||
         (identifyRole({ limits: next?.limits }) === identifyRole({ limits: role?.limits }) &&
             subtractRights(role?.rights, next?.rights).length === 0);
-    return listWays(deployed).some(
-        ({ key, role }) => kept.get(key)?.some((next) => includes(next.role, role)) !== true,
-    );
+    return listWays(deployed).some(({ key, entry }) => {
+        const successors = listOverlapping(kept.get(key) ?? [], entry.conditions);
+        return (
+            subtractEntries(
+                entry,
+                successors.filter(({ role }) => includes(role, entry.role)),
+            ).length > 0
+        );
+    });
 }
 
-/** Returns the entries that `others` does not have with the same conditions and rights. */
+/** Returns the entries, or their parts, that `others` does not have with the same conditions and rights. */
 export function excludeEqual(entries: readonly Entry[], others: readonly Entry[]): readonly Entry[] {
     const known = new Set(others.map(identifyEntry));
-    return entries.filter((entry) => !known.has(identifyEntry(entry)));
+    const hasLists = [...entries, ...others].some(hasAlternatives);
+    return entries.flatMap((entry) => {
+        if (known.has(identifyEntry(entry))) return [];
+        const isAlike = ({ role, notAfter }: Entry): boolean =>
+            notAfter === entry.notAfter && identifyRole(role) === identifyRole(entry.role);
+        return hasLists
+            ? subtractEntries(entry, listOverlapping(others, entry.conditions).filter(isAlike))
+            : entry;
+    });
 }
 
 /** Returns whether no planned entry that is known admits anyone who gets in today, auxiliary entries aside. */

@@ -1,9 +1,10 @@
 /** Decides whether a lock-out is meant: `allowLockout` confirms its losses, and no others. */
 import { createHash } from "node:crypto";
+import { sortDistinct } from "../group-by";
 import { canonicalJson } from "../canonical-json";
 import type { GateChange } from "./compare";
 import { conditionsOverlap } from "./coverage";
-import type { Entry } from "./gate";
+import { listValues, type Entry } from "./gate";
 import type { Removal } from "./removals";
 
 const TOKEN_PREFIX = "from-";
@@ -39,8 +40,22 @@ function digestLosses(change: GateChange | Removal, secretRevision: number): str
         return digestValue([change.from, change.identity ?? change.items.toSorted()]).slice(0, PART_LENGTH);
     const { gate, before, after, lost, narrowed } = change;
     // A short digest of a secret address could be reversed by trying all addresses, so its position stands for it.
+    const listOwn = ({ conditions }: Entry): string[] => Object.values(conditions).flatMap(listValues);
+    // The parts of one entry can have the same position in two changes, but then not the same values.
+    const values = sortDistinct(before.filter(({ isSecret }) => isSecret).flatMap(listOwn));
+    const positions = new Map(values.map((value, index) => [value, index]));
     const identify = (entry: Entry): string =>
-        canonicalJson(entry.isSecret === true ? [secretRevision, before.indexOf(entry)] : entry.conditions);
+        canonicalJson(
+            entry.isSecret === true
+                ? [
+                      secretRevision,
+                      before.indexOf(entry),
+                      listOwn(entry)
+                          .map((value) => positions.get(value) ?? -1)
+                          .sort((a, b) => a - b),
+                  ]
+                : entry.conditions,
+        );
     const remainders = after.filter(({ conditions }) =>
         narrowed.some((entry) => conditionsOverlap(conditions, entry.conditions)),
     );

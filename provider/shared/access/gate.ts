@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { roleSchema } from "./rights";
 
-const conditionSchema = z.union([
+const alternativeSchema = z.union([
     /** Exactly this value. */
     z.strictObject({ equals: z.string() }),
     /** Any value that matches this pattern, in which `*` stands for any text and `?` for one character. */
@@ -10,13 +10,20 @@ const conditionSchema = z.union([
     /** Any IP address in this CIDR range. */
     z.strictObject({ within: z.string() }),
 ]);
+export type Alternative = z.output<typeof alternativeSchema>;
+
+export const conditionSchema = z.union([
+    alternativeSchema,
+    /** Any of several, such as a provider's client IDs. */
+    z.strictObject({ anyOf: z.array(alternativeSchema) }),
+]);
 export type Condition = z.output<typeof conditionSchema>;
 
 /** The value of a condition that is only known as text. That text is the name of its attribute. */
 export const APPLIES = "(applies)";
 
 /** Words for the table, such as "as role admin", and then the attributes whose conditions they describe. */
-const phraseSchema = z.tuple([z.string()], z.string());
+export const phraseSchema = z.tuple([z.string()], z.string());
 export type Phrase = z.output<typeof phraseSchema>;
 
 export const entrySchema = z.object({
@@ -46,7 +53,7 @@ export const entrySchema = z.object({
     /** Whether the entry was derived from a secret, and so must not be stored in plain text. */
     isSecret: z.boolean().optional(),
 });
-/** One access path. A caller with two, such as two client ids, has two entries. */
+/** One access path. It admits every combination of its conditions' alternatives. */
 export type Entry = z.output<typeof entrySchema>;
 
 export const gateSchema = z.object({
@@ -150,14 +157,24 @@ export function mapEntries(gates: readonly Gate[], replace: (entry: Entry, gate:
     return gates.map((gate) => ({ ...gate, entries: gate.entries.map((entry) => replace(entry, gate)) }));
 }
 
-/** Returns the value, pattern or range of a condition. */
+export function listAlternatives(condition: Condition | undefined): readonly Alternative[] {
+    if (condition === undefined) return [];
+    return "anyOf" in condition ? condition.anyOf : [condition];
+}
+
+/** Lists the values, patterns or ranges of a condition. */
+export function listValues(condition: Condition | undefined): string[] {
+    return listAlternatives(condition).flatMap((each) => ("like" in each ? each.like : Object.values(each)));
+}
+
+/** Returns the value, pattern or range of a condition. Several are joined for print. */
 export function readCondition(condition: Condition | undefined): string | undefined {
-    return condition && "like" in condition ? condition.like : Object.values<string>(condition ?? {})[0];
+    return condition && listValues(condition).join(" or ");
 }
 
 /** Lists the patterns that a value must not match. */
 export function listExceptions(condition: Condition | undefined): readonly string[] {
-    return (condition && "like" in condition ? condition.except : undefined) ?? [];
+    return listAlternatives(condition).flatMap((each) => ("like" in each ? (each.except ?? []) : []));
 }
 
 /** Returns whether the caller is secret, and not only some of the rights. */

@@ -1,8 +1,15 @@
 /** Decides whether a caller that `protect` lists keeps access through a change of a gate. */
-import { conditionsOverlap, coversAttribute, createCoverageCheck, toCondition } from "./coverage";
-import type { Condition, Entry } from "./gate";
+import { restrictEntry } from "./alternatives";
+import { excludeEqual } from "./compare";
+import {
+    conditionsOverlap,
+    coversAttribute,
+    createCoverageCheck,
+    splitEntries,
+    toCondition,
+} from "./coverage";
+import { listAlternatives, listValues, type Alternative, type Entry } from "./gate";
 import { findLostRights, withoutPolicy } from "./entry-rights";
-import { canonicalJson } from "../canonical-json";
 
 /** A gate's valid entries before and after a change. */
 export interface GateEntries {
@@ -66,14 +73,20 @@ function checkName(item: string, gate: GateEntries, isNamed: (entry: Entry) => b
 
 /** Returns whether the entry lists exactly this value. A wider pattern or range does not count. */
 function hasValue({ conditions }: Entry, value: string, { protectBy }: GateEntries): boolean {
-    return protectBy.some((attribute) => Object.values(conditions[attribute] ?? {}).includes(value));
+    return protectBy.some((attribute) => listValues(conditions[attribute]).includes(value));
 }
 
+/** Returns whether one of the entry's ranges still gets in. */
 function keepsAddresses({ conditions }: Entry, remaining: readonly Entry[], gate: GateEntries): boolean {
-    const { address = { within: "0.0.0.0/0" } } = conditions;
-    if (!("within" in address) || coversAttribute(remaining, "address", address)) return true;
-    const inside = gate.addresses.filter((within) => conditionsOverlap({ address }, { address: { within } }));
-    return inside.length > 0 && inside.every((within) => coversAttribute(remaining, "address", { within }));
+    return listAlternatives(conditions.address ?? { within: "0.0.0.0/0" }).some((address) => {
+        if (!("within" in address) || coversAttribute(remaining, "address", address)) return true;
+        const inside = gate.addresses.filter((within) =>
+            conditionsOverlap({ address }, { address: { within } }),
+        );
+        return (
+            inside.length > 0 && inside.every((within) => coversAttribute(remaining, "address", { within }))
+        );
+    });
 }
 
 function checkValue(value: string, gate: GateEntries): Protection {
@@ -94,7 +107,7 @@ function checkValue(value: string, gate: GateEntries): Protection {
 }
 
 /** An entry without a condition on the attribute admits any address, but a misspelt name must not match. */
-function admitsValue({ conditions }: Entry, attribute: string, condition: Condition): boolean {
+function admitsValue({ conditions }: Entry, attribute: string, condition: Alternative): boolean {
     return (
         (attribute in conditions || "within" in condition) &&
         conditionsOverlap(conditions, { [attribute]: condition })
@@ -109,11 +122,14 @@ export function keepsWholeWay(item: string, gate: GateEntries): boolean | undefi
     const entries = selectEntries(item, gate);
     if (entries.length === 0) return undefined;
     const coverage = createCoverageCheck(gate.after);
-    const identifyWay = (entry: Entry): string => canonicalJson(withoutPolicy(entry).conditions);
+    const toWay = (entry: Entry): Entry => ({
+        who: "",
+        how: [],
+        conditions: withoutPolicy(entry).conditions,
+    });
     const isReduced = (entry: Entry): boolean =>
         coverage(entry.conditions) !== "all" || findLostRights(entry, gate.after) !== undefined;
-    const reducedWays = new Set(entries.filter(isReduced).map(identifyWay));
-    return entries.some((entry) => !reducedWays.has(identifyWay(entry)));
+    return excludeEqual(entries.map(toWay), entries.filter(isReduced).map(toWay)).length > 0;
 }
 
 /** Selects today's entries by name, or else the parts of them that admit the item as a value. */
@@ -122,11 +138,12 @@ function selectEntries(item: string, { before, protectBy }: GateEntries): readon
     if (named.length > 0) return named;
     return protectBy.flatMap((attribute) => {
         const condition = toCondition(attribute, item);
-        return before
+        const value = { who: item, how: [], conditions: { [attribute]: condition } };
+        return splitEntries(before, [value])
             .filter((entry) => admitsValue(entry, attribute, condition))
             .map((entry) =>
                 coversAttribute([entry], attribute, condition)
-                    ? { ...entry, conditions: { ...entry.conditions, [attribute]: condition } }
+                    ? restrictEntry(entry, attribute, [condition])
                     : entry,
             );
     });

@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { z } from "zod";
 import { canonicalJson } from "../canonical-json";
 import { groupBy, sortBy, sortDistinct } from "../group-by";
+import { normalizeLists } from "../iam-policy";
 import { matchesAny } from "./patterns";
 
 /** A statement of an IAM policy: each of the actions on each of the resources. */
@@ -45,9 +46,7 @@ export function normalizeRights(rights: readonly Right[]): Right[] {
     const named = new Map(
         rights.flatMap((right) => ("name" in right ? [[identifyRight(right), right] as const] : [])),
     );
-    const statements = [
-        ...groupBy(rights.filter(isStatement), ({ proviso }) => proviso?.digest).values(),
-    ].flatMap((group) => {
+    const statements = [...groupBy(rights.filter(isStatement), identifyProviso).values()].flatMap((group) => {
         const merged = splitActions(
             group.flatMap(({ actions }) => actions),
             group,
@@ -66,7 +65,7 @@ export function normalizeRights(rights: readonly Right[]): Right[] {
         }));
     });
     return sortBy<Right>([...named.values(), ...statements], (right) =>
-        "name" in right ? [right.name] : [String(right.actions), right.proviso?.digest],
+        "name" in right ? [right.name] : [String(right.actions), identifyProviso(right)],
     );
 }
 
@@ -114,8 +113,10 @@ export function subtractRights(
         const candidates = others
             .filter(isStatement)
             .filter(
-                ({ proviso }) =>
-                    proviso?.digest === right.proviso?.digest || (match === "implied" && !proviso),
+                (other) =>
+                    other.proviso?.digest === right.proviso?.digest ||
+                    identifyProviso(other) === identifyProviso(right) ||
+                    (match === "implied" && !other.proviso),
             );
         return splitActions(right.actions, candidates, testActions).flatMap(({ actions, matches }) => {
             const isCovered = createTest(matches.flatMap(({ resources }) => resources));
@@ -134,8 +135,20 @@ function identifyRight(right: Right): string {
     return canonicalJson(
         "name" in right
             ? [right.name, right.unknown !== undefined]
-            : [right.actions, right.resources, right.proviso?.digest ?? ""],
+            : [right.actions, right.resources, identifyProviso(right)],
     );
+}
+
+/** Returns whether the parts of a statement's proviso are missing, as in records of releases up to 0.6.0. */
+export function hasOnlyDigest({ proviso }: Statement): boolean {
+    return Object.values(proviso?.parts ?? {}).includes(null);
+}
+
+/** IAM ignores the order of a condition's values, and takes a single value as a list of one. The digest does neither. */
+function identifyProviso(statement: Statement): string {
+    const { proviso } = statement;
+    if (proviso === undefined) return "";
+    return hasOnlyDigest(statement) ? proviso.digest : canonicalJson(normalizeLists(proviso.parts));
 }
 
 const digests = new WeakMap<Role, string>();

@@ -1,13 +1,16 @@
 /** Lists the differences between two versions of a gate as rows, each with the values that differ. */
+import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../group-by";
+import { toAnyOf } from "./alternatives";
 import { excludeEqual, type GateChange } from "./compare";
-import { conditionsOverlap, createCoverageCheck, listOverlapping } from "./coverage";
+import { conditionsOverlap, createCoverageCheck, listOverlapping, splitEntries } from "./coverage";
 import { compareRoles } from "./entry-rights";
 import {
     APPLIES,
     formatHow,
     isFullyKnown,
     isHidden,
+    listAlternatives,
     listExceptions,
     listWords,
     readCondition,
@@ -37,6 +40,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
         (entry) => !isGain.has(entry) && listOverlapping(narrowed, entry.conditions).length > 0,
     );
     const common = before.length === 0 ? [] : listCommonWords([...before, ...after, ...unsettled]);
+    const [callersBefore, callersAfter] = [groupBy(before, identifyCaller), groupBy(after, identifyCaller)];
     const toRows = (
         sign: Row["sign"],
         entries: readonly Entry[],
@@ -44,9 +48,10 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
         listNotes?: (entry: Entry) => readonly string[],
     ): Row[] => {
         const findCounterpart = createCounterpartSearch(entries.length === 0 ? [] : others);
+        const [own, opposite] = sign === "-" ? [callersBefore, callersAfter] : [callersAfter, callersBefore];
         return entries.map((entry) =>
             toRow(sign, entry, entry.who, [
-                ...describeEntry(entry, findCounterpart(entry), common),
+                ...describeEntry(entry, findCounterpart(entry), common, listWholeLists(entry, own, opposite)),
                 ...(listNotes?.(entry) ?? []),
             ]),
         );
@@ -58,9 +63,9 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
                 toRow(sign, entry, nameRole(entry), details.map(shortenRight)),
             );
     const coverage = createCoverageCheck(after);
-    const leftovers = excludeEqual(unsettled, [...before, ...after]).filter(
-        ({ conditions, role }) => role?.rights !== undefined || coverage(conditions) !== "all",
-    );
+    const leftovers = excludeEqual(unsettled, [...before, ...after])
+        .flatMap((entry) => splitEntries([entry], after))
+        .filter(({ conditions, role }) => role?.rights !== undefined || coverage(conditions) !== "all");
     const doubt = isFullyKnown(gate) ? [] : ["perhaps"];
     return [
         ...toRows("-", [...lost, ...narrowed], [...added, ...after], () => doubt),
@@ -86,6 +91,25 @@ export function identifyCaller({ who, conditions }: Entry): string {
 function listCommonWords(entries: readonly Entry[]): readonly string[] {
     const [first = [], ...others] = entries.map(listWords);
     return first.slice(1).filter((part) => others.every((parts) => parts.includes(part)));
+}
+
+type ByCaller = ReadonlyMap<string, readonly Entry[]>;
+
+/**
+ * Lists the attributes for which a row holds with each of its caller's several values, so that it need not name them.
+ * They are named if they change and no other row shows that.
+ */
+function listWholeLists(entry: Entry, own: ByCaller, opposite: ByCaller): readonly string[] {
+    const caller = identifyCaller(entry);
+    return Object.entries(entry.conditions).flatMap(([name, condition]) => {
+        if (!("anyOf" in condition)) return [];
+        const listParts = (side: ByCaller) =>
+            (side.get(caller) ?? []).map(({ conditions }) => listAlternatives(conditions[name]));
+        const isWhole = (side: ByCaller): boolean =>
+            isDeepStrictEqual(toAnyOf(listParts(side).flat()), condition);
+        const isSplit = listParts(own).some(({ length }) => length < condition.anyOf.length);
+        return isWhole(own) && (isSplit || isWhole(opposite)) ? name : [];
+    });
 }
 
 /** Returns a function that finds the most similar entry, among those with the same name or the same words. */
@@ -115,8 +139,10 @@ function describeEntry(
     entry: Entry,
     counterpart: Entry | undefined,
     common: readonly string[],
+    wholeLists: readonly string[],
 ): readonly string[] {
-    const words = listWords(entry).filter((text) => !common.includes(text));
+    const how = entry.how.filter(([, ...about]) => !about.some((name) => wholeLists.includes(name)));
+    const words = listWords({ ...entry, how }).filter((text) => !common.includes(text));
     const values = (counterpart === undefined ? [] : listDifferences(entry, counterpart)).flatMap((name) => {
         const value = readCondition(entry.conditions[name]);
         if (readCondition(counterpart?.conditions[name]) === APPLIES) return `without ${name}`;
@@ -124,6 +150,7 @@ function describeEntry(
         if (unrestricted !== undefined) return words.includes(unrestricted) ? [] : unrestricted;
         const isShown =
             value === APPLIES ||
+            wholeLists.includes(name) ||
             (value === entry.who && value !== counterpart?.who) ||
             hasOwnPhrase(entry, counterpart, name) ||
             (value === "false" && hasOwnPhrase(counterpart, entry, name));

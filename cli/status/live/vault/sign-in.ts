@@ -2,7 +2,7 @@
 import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { readCondition, type Entry } from "../../../../provider/shared/access/gate";
+import { listValues, type Entry } from "../../../../provider/shared/access/gate";
 import { storedRecordSchema, upgradeRecord } from "../../../../provider/shared/access/stored/record";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { filterByType, parseAll } from "../deployed";
@@ -109,7 +109,7 @@ async function compareConfig(path: string, entries: readonly Entry[], survey: Su
     const live = await survey.read(`auth/${path}/config`);
     if (live === undefined) return [`The auth method ${path} was deleted.`];
     const readValue = ({ conditions }: Entry, attribute: string): string[] =>
-        [readCondition(conditions[attribute]) ?? []].flat();
+        listValues(conditions[attribute]);
     const own = entries.filter((entry) => readValue(entry, "authMount").includes(path));
     // The record leaves out entries that depend on a secret argument.
     if (own.length === 0) {

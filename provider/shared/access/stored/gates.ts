@@ -1,33 +1,77 @@
-/** Writes gates for the state, with each role once, and reads those of any release in today's shape. */
+/** Writes gates for the state, with each role and list once, and reads those of any release in today's shape. */
 import { z } from "zod";
+import { mergeAlternatives } from "../alternatives";
 import { canonicalJson } from "../../canonical-json";
-import { APPLIES, entrySchema, gateSchema, readCondition, type Entry, type Gate, type Phrase } from "../gate";
+import {
+    APPLIES,
+    conditionSchema,
+    entrySchema,
+    gateSchema,
+    phraseSchema,
+    readCondition,
+    type Entry,
+    type Gate,
+    type Phrase,
+} from "../gate";
 import { applyTotalDenial, normalizeRights, roleSchema, type Right, type Role } from "../rights";
 
-/** In the result, an entry's `role` is a position in its gate's `roles`. */
+/** In the result, an entry has positions in its gate's `roles`, `lists` and `phrases`, for what entries may share. */
 export function toStoredGate({ entries, ...gate }: Gate): object {
     const roles = new Map(
         [...new Set(entries.flatMap(({ role }) => role ?? []))].map((role, index) => [role, index]),
     );
-    return {
-        ...gate,
-        roles: [...roles.keys()],
-        entries: entries.map(({ role, ...entry }) => ({ ...entry, ...(role && { role: roles.get(role) }) })),
+    const [lists, phrases] = [createTable(), createTable()];
+    const stored = entries.map(({ role, how, conditions, ...entry }) => ({
+        ...entry,
+        how: how.map(phrases.add),
+        conditions: mapValues(conditions, (each) => ("anyOf" in each ? lists.add(each) : each)),
+        ...(role && { role: roles.get(role) }),
+    }));
+    return { ...gate, roles: [...roles.keys()], lists: lists.items, phrases: phrases.items, entries: stored };
+}
+
+function createTable(): { readonly items: readonly object[]; readonly add: (item: object) => number } {
+    const [items, positions] = [new Array<object>(), new Map<string, number>()];
+    const add = (item: object): number => {
+        const key = JSON.stringify(item);
+        const position = positions.get(key) ?? items.push(item) - 1;
+        positions.set(key, position);
+        return position;
     };
+    return { items, add };
+}
+
+function mapValues<T, U>(record: Readonly<Record<string, T>>, convert: (value: T) => U): Record<string, U> {
+    return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value)]));
 }
 
 const currentSchema = gateSchema
     .extend({
         roles: z.array(roleSchema),
-        entries: z.array(entrySchema.extend({ role: z.number().optional() })),
+        lists: z.array(conditionSchema),
+        phrases: z.array(phraseSchema),
+        entries: z.array(
+            entrySchema.extend({
+                how: z.array(z.number()),
+                conditions: z.record(z.string(), z.union([z.number(), conditionSchema])),
+                role: z.number().optional(),
+            }),
+        ),
     })
-    .transform(({ roles, entries, ...gate }): Gate => ({
+    .transform(({ roles, lists, phrases, entries, ...gate }): Gate => ({
         ...gate,
-        entries: entries.map(({ role, ...entry }) => ({
+        entries: entries.map(({ role, how, conditions, ...entry }) => ({
             ...entry,
+            how: how.map((position) => phrases[position] ?? [""]),
+            conditions: mapValues(conditions, (each) =>
+                typeof each === "number" ? (lists[each] ?? { anyOf: [] }) : each,
+            ),
             ...(role !== undefined && { role: roles[role] }),
         })),
     }));
+
+/** Up to release 0.6.0, these gates had an entry for each combination of a caller's values. */
+const MULTIPLIED_GATES = ["sign-in", "people", "workloads"];
 
 const texts = z.array(z.string()).optional();
 /** Up to release 0.6.0, each entry had one sentence, and a text for each pair of an action and a resource. */
@@ -54,7 +98,11 @@ const formerSchema = gateSchema
                 ...(role?.rights?.length === 0 && entry.hasAllRights === true && { hasAllRights: false }),
             };
         };
-        return { ...gate, entries: entries.map(upgrade) };
+        const upgraded = entries.map(upgrade);
+        return {
+            ...gate,
+            entries: MULTIPLIED_GATES.includes(gate.id) ? mergeAlternatives(upgraded) : upgraded,
+        };
     });
 
 export const storedGateSchema = z.union([currentSchema, formerSchema]);

@@ -2,13 +2,14 @@
 import { X509Certificate } from "node:crypto";
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { describeGate } from "../../../../../components/aws/federated-credentials/access";
 import { listExpiries } from "../../../../../components/aws/federated-credentials/expiries";
 import type { FederatedCredentialsArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
 import { recordComponentLogs } from "../../../../support/shared/components/logs";
+import type { Gate } from "../../../../../provider/shared/access/gate";
 import { metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 import { authority, pairOf, rsaKey, type Pair } from "../../../../support/pki/certificates";
+import { readAccess } from "../../../../support/shared/access";
 import { assessResources } from "../../../../support/status/assess-resources";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
 
@@ -253,15 +254,45 @@ test("invalid metadata in an output gets its own message", async () => {
     expect(printed).not.toMatch(/lock|Who gets in/);
 });
 
-test("long lists of one role are not multiplied, and are named as unchecked", () => {
-    const names = Array.from({ length: 100 }, (_, index) => `user${index}`);
-    const { entries, unchecked } = describeGate(
-        "sso",
-        { oidc: { issuer: "https://sso.example.org", clientIds: ["aws"] } },
-        [{ name: "admin", subjects: names, sessionNames: names, sourceIdentities: names }],
+test("long lists of one role are not multiplied, and each of their values is compared", async () => {
+    const names = Array.from({ length: 20 }, (_, index) => `user${index}`);
+    const withSessions = (sessionNames: string[]) =>
+        oidc({
+            admin: { subjects: names, sessionNames, sourceIdentities: names },
+            reader: { subjects: ["eve"] },
+        });
+    const state = await deployFirst(withSessions(names));
+    const record = [...state.values()].find(({ name }) => name === "sso-access");
+    expect(readAccess(record?.outputs).gates[0]?.entries).toHaveLength(names.length + 1);
+    const { printed } = await deploy(state, withSessions(names.slice(1)));
+    expect(printed.replaceAll(" - ", " ")).toMatch(
+        /user9: as role admin, session name user0 Portcullis cannot check whether the issuer has these subjects and clients\./,
     );
-    expect(entries.map(({ who }) => who)).toEqual([...names].sort());
-    expect(unchecked).toContainEqual(expect.stringMatching(/session names .* of the role admin/));
+});
+
+test("the lists that release 0.6.0 left out of a record are read from the trust policy", async () => {
+    const names = Array.from({ length: 20 }, (_, index) => `user${index}`);
+    const withSessions = (sessionNames: string[]) => oidc({ admin: { subjects: names, sessionNames } });
+    const abridge = ({ entries, ...gate }: Gate) => ({
+        ...gate,
+        unchecked: ["who has which of the many session names and source identities of the role admin"],
+        entries: entries.map(({ who, groups, conditions: { sessionName: _names, ...conditions } }) => ({
+            who,
+            groups,
+            conditions,
+            how: "as role admin",
+            rights: [],
+        })),
+    });
+    const state = new Map(
+        [...(await deployFirst(withSessions(names)))].map(([urn, resource]) => {
+            if (resource.name !== "sso-access") return [urn, resource];
+            const access = { gates: readAccess(resource.outputs).gates.map(abridge), expiries: [] };
+            return [urn, { ...resource, outputs: { ...resource.outputs, access } }];
+        }),
+    );
+    expect((await deploy(state, withSessions(names))).printed).toBe("");
+    expect((await deploy(state, withSessions(names.slice(1)))).printed).toContain("session name user0 ");
 });
 
 test("the steps that `status` prints after a signing certificate has expired lead to the new key", async () => {

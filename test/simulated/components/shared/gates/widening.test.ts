@@ -121,11 +121,11 @@ test.each<[string, Kind, Changes, Changes]>([
 );
 
 test.each([
-    ["sessionNames", { sessionNames: undefined }, "now allows any"],
-    ["sourceIdentities", { sourceIdentities: ["x"] }, "adds x"],
+    ["sessionNames", { sessionNames: undefined }, "sessionName (any)"],
+    ["sourceIdentities", { sourceIdentities: ["x"] }, "source identity x"],
 ])(
-    "a role with too many combinations for its entries still shows wider %s",
-    async (argument, change, row) => {
+    "a role with long lists shows wider %s",
+    async (_argument, change, row) => {
         const names = Array.from("abcdefghijklmnopq", (letter) => `${letter}-*`);
         const withRole = (more: object) =>
             declare(
@@ -133,7 +133,7 @@ test.each([
                 withDeployRole({ sessionNames: names, sourceIdentities: names, ...more }),
             );
         const { text } = await tryPullRequest(withRole({}), withRole(change));
-        expect(text).toContain(`+ \`roles["deploy"].${argument}\`: ${row},`);
+        expect(text).toContain(row);
     },
     60_000,
 );

@@ -23,7 +23,9 @@ const statements = fc.array(
         {
             actions: pick("s3:get", "s3:put", "s3:*", "kms:use", "*"),
             resources: pick("a", "ab", "a*", "b"),
-            proviso: fc.constantFrom("one", "two").map((digest) => ({ digest, parts: {} })),
+            proviso: fc
+                .constantFrom("one", "two")
+                .map((digest) => ({ digest, parts: { Condition: digest } })),
         },
         { requiredKeys: ["actions", "resources"], noNullPrototype: true },
     ),
@@ -139,10 +141,9 @@ test("the rights that 0.6.0 recorded are those of the same policy today, unless 
             ],
         }).entries[0]?.role;
     const pairs = ["s3:Get on a", "s3:Get on b", "s3:List on a", "s3:List on b"];
-    expect(identifyRole(read(pairs.map((pair) => `${pair} with Condition ${digest}`)))).toBe(
-        identifyRole(role),
-    );
-    expect(identifyRole(read(pairs))).not.toBe(identifyRole(role));
+    const listChanges = (rights: string[]) => Object.values(compareRoles(read(rights), role)).flat();
+    expect(listChanges(pairs.map((pair) => `${pair} with Condition ${digest}`))).toEqual([]);
+    expect(listChanges(pairs)).not.toEqual([]);
     expect(read(["s3:Get on 600 resources (0123abcd)"])).toBeUndefined();
 });
 
@@ -166,4 +167,30 @@ test("a condition that 0.6.0 recorded as a digest is spelt out from the deployed
     };
     expect(read([])).toEqual([`s3:Get on a with Condition ${JSON.stringify(Condition)}`]);
     expect(read(["policy"])).toEqual([`s3:Get on a with Condition ${digest}`]);
+});
+
+test("neither the order of a condition's values counts, nor whether a single one is in a list", () => {
+    const toStatement = (vpcs: string[], team: unknown) => ({
+        ...GET,
+        Condition: { StringEquals: { "aws:SourceVpc": vpcs, "aws:PrincipalTag/team": team } },
+    });
+    const [deployed, reordered] = [toStatement(["a", "b"], "ops"), toStatement(["b", "a"], ["ops"])];
+    const digest = toRole(deployed).rights?.find(isStatement)?.proviso?.digest;
+    const rights = ["s3:Get on a", "s3:Get on b", "s3:List on a", "s3:List on b"].map(
+        (pair) => `${pair} with Condition ${digest}`,
+    );
+    const former = storedGateSchema.parse({
+        ...GATE,
+        entries: [{ who: "ada", how: "", conditions: {}, rights }],
+    });
+    const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Resource: ["a", "b"], ...deployed }] });
+    const child = { urn: "", type: "", suffix: "", outputs: { policy } };
+    for (const role of [
+        toRole(deployed),
+        addDeployedRights([former], [child as never])[0]?.entries[0]?.role,
+    ]) {
+        expect(identifyRole(role)).toBe(identifyRole(toRole(reordered)));
+        expect(Object.values(compareRoles(role, toRole(reordered))).flat()).toEqual([]);
+        expect(compareRoles(role, toRole(toStatement(["a", "c"], "ops"))).gains).toHaveLength(1);
+    }
 });
