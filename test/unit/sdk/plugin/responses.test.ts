@@ -15,9 +15,9 @@ function failureOf(work: () => Promise<object>): Promise<ServiceError> {
     });
 }
 
-test("an error is its message alone, with the plugin's own names of settings", async () => {
+test("an error is its message alone, unchanged", async () => {
     const error = await failureOf(() => Promise.reject(new Error("Correct outscale:region.")));
-    expect(error.details).toBe("Correct portcullis:region.");
+    expect(error.details).toBe("Correct outscale:region.");
     expect(error.metadata.getMap()).toEqual({});
 });
 
