@@ -184,10 +184,10 @@ test("neither the order of a condition's values counts, nor whether a single one
         entries: [{ who: "ada", how: "", conditions: {}, rights }],
     });
     const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Resource: ["a", "b"], ...deployed }] });
-    const child = { urn: "", type: "", suffix: "", outputs: { policy } };
+    const child = { urn: "", type: "", suffix: "", formerName: undefined, outputs: { policy } };
     for (const role of [
         toRole(deployed),
-        addDeployedRights([former], [child as never])[0]?.entries[0]?.role,
+        addDeployedRights([former], [child])[0]?.entries[0]?.role,
     ]) {
         expect(identifyRole(role)).toBe(identifyRole(toRole(reordered)));
         expect(Object.values(compareRoles(role, toRole(reordered))).flat()).toEqual([]);
