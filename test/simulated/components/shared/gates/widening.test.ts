@@ -122,7 +122,7 @@ test.each<[string, Kind, Changes, Changes]>([
 
 test.each([
     ["sessionNames", { sessionNames: undefined }, "sessionName (any)"],
-    ["sourceIdentities", { sourceIdentities: ["x"] }, "source identity x"],
+    ["sourceIdentities", { sourceIdentities: ["a-*", "x"] }, "source identity x"],
 ])(
     "a role with long lists shows wider %s",
     async (_argument, change, row) => {
@@ -133,7 +133,7 @@ test.each([
                 withDeployRole({ sessionNames: names, sourceIdentities: names, ...more }),
             );
         const { text } = await tryPullRequest(withRole({}), withRole(change));
-        expect(text).toContain(row);
+        expect(text.replaceAll(/\n\+ +/g, " ")).toContain(`as role deploy, ${row}`);
     },
     60_000,
 );

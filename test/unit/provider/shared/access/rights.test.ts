@@ -185,10 +185,7 @@ test("neither the order of a condition's values counts, nor whether a single one
     });
     const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Resource: ["a", "b"], ...deployed }] });
     const child = { urn: "", type: "", suffix: "", formerName: undefined, outputs: { policy } };
-    for (const role of [
-        toRole(deployed),
-        addDeployedRights([former], [child])[0]?.entries[0]?.role,
-    ]) {
+    for (const role of [toRole(deployed), addDeployedRights([former], [child])[0]?.entries[0]?.role]) {
         expect(identifyRole(role)).toBe(identifyRole(toRole(reordered)));
         expect(Object.values(compareRoles(role, toRole(reordered))).flat()).toEqual([]);
         expect(compareRoles(role, toRole(toStatement(["a", "c"], "ops"))).gains).toHaveLength(1);
