@@ -173,7 +173,7 @@ describe("people's sign-in through VaultAccess", function () {
                         return up().catch(async (error: unknown) => {
                             if (
                                 !(error instanceof Error) ||
-                                !error.message.includes("would lock out platform")
+                                !error.message.includes("would lock out /platform")
                             )
                                 throw error;
                             return up(await readLockoutToken(Promise.reject(error)));
@@ -209,7 +209,7 @@ describe("people's sign-in through VaultAccess", function () {
                 });
                 assert.match(
                     (await failureOf(stack.up(change))).message,
-                    /would lock out platform and portcullis-administrator/,
+                    /would lock out \/platform and portcullis-administrator/,
                 );
                 assert.deepEqual(await signInForPolicies("ada"), [ADMINISTRATOR_POLICY, "reader"]);
             });

@@ -48,7 +48,7 @@ class Example extends GateComponent {
         void this.startAccessCheck(this.createChildContext(), {
             args,
             inputs: { who },
-            listSettings: () => [
+            listSettings: () => () => [
                 ["hint", "recorded", args.hint, { read: readText(), so: "it may be guessed" }],
             ],
             describe({ who: name }) {
