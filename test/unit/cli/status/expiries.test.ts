@@ -113,3 +113,19 @@ test("an AppRole no longer gets in once its secret id has expired", () => {
     const listWho = (now: Date) => assessResources([stored], now).gates[0]?.entries.map(({ who }) => who);
     expect([SOON, LATE].map(listWho)).toEqual([["certManager", "snapshot"], ["certManager"]]);
 });
+
+test.each([
+    ["one", "2030-01-01 the pass"],
+    ["another", "2030-01-01 one: the pass"],
+])("an expiry that mentions %s is printed as %s", (mentions, line) => {
+    expect(formatReport(assessResources([record("one", [{ ...EXPIRY, mentions }])], SOON))).toContain(line);
+});
+
+test.each([true, false])(
+    "a closed gate's remedy adds the page unless it has a section: %s",
+    (hasRecoverySection) => {
+        const gate = { ...GATE, entries: [], recovery: "Knock.", hasRecoverySection };
+        const { findings } = assessResources([record("one", [], "VaultPki", [gate])], EARLY);
+        expect(findings.map(({ remedy }) => remedy === "Knock.")).toEqual([hasRecoverySection]);
+    },
+);
