@@ -13,7 +13,12 @@ import {
 import type { Removal } from "../../../provider/shared/access/removals";
 import { groupBy } from "../../../provider/shared/group-by";
 import { containsRange, formatCidr, parseRange } from "../../../provider/shared/ranges";
-import { nameArgument, nameProperty, quoteArgument } from "../../../provider/shared/text/naming";
+import {
+    nameArgument,
+    nameComponent,
+    nameProperty,
+    quoteArgument,
+} from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
 import {
@@ -99,7 +104,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
     });
     return {
         id: PEOPLE_GATE,
-        title: `the people's sign-in of VaultAccess "${name}"`,
+        title: `the people's sign-in of ${nameComponent("VaultAccess", name)}`,
         entries,
         protectBy: ["group"],
         unknown: [
@@ -119,7 +124,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
 function describeWorkloads(name: string, clusters: readonly PlannedCluster[], namespace: string): Gate {
     return {
         id: WORKLOADS_GATE,
-        title: `the workloads' sign-in of VaultAccess "${name}"`,
+        title: `the workloads' sign-in of ${nameComponent("VaultAccess", name)}`,
         entries: clusters.flatMap((cluster) =>
             cluster.roles.flatMap((role) => listRoleEntries(cluster, role, namespace)),
         ),

@@ -19,7 +19,7 @@ import { getSigningEnd, type ValidatedIssuer } from "./authority/issuer";
 import type { AppRoleSettings, VaultPkiSettings } from "./settings";
 import type { ReadChild, Setting } from "../../shared/access/gains";
 import { readFlag, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";
-import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
+import { nameArgument, nameComponent, quoteArgument } from "../../../provider/shared/text/naming";
 import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
 
 /** Where a client signs in. Changing any part breaks the clients that are set up today. */
@@ -118,7 +118,7 @@ export function releaseMovedAppRoles(
 function buildGate(name: string, entries: Entry[]): Gate {
     return {
         id: "approles",
-        title: `the AppRole sign-in of VaultPki "${name}"`,
+        title: `the AppRole sign-in of ${nameComponent("VaultPki", name)}`,
         entries,
         protectBy: ["address"],
         unchecked: ["who has a secret id, or which address Vault sees behind a proxy"],

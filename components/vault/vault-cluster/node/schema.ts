@@ -83,7 +83,7 @@ export function assertValidSettings(settings: NodeSettings): void {
     throw new PortcullisError({
         code: "InvalidInput",
         property,
-        problem: `Invalid ${spellArgument(property)} for a node's configuration.`,
-        remedy: issue.message.replace(/^.*?\. /, ""),
+        problem: `A node cannot be configured with this ${spellArgument(property)}.`,
+        remedy: issue.message,
     });
 }
