@@ -20,6 +20,8 @@ const namedSchema = z.object({
     name: z.string(),
     /** The argument that it comes from, if its value is not known yet, or secret. */
     unknown: z.string().optional(),
+    /** The statements outside which a boundary allows nothing, if its document was read. */
+    allows: z.array(statementSchema).optional(),
 });
 
 const rightSchema = z.union([statementSchema, namedSchema]);
@@ -134,7 +136,7 @@ export function isStatement(right: Right): right is Statement {
 function identifyRight(right: Right): string {
     return canonicalJson(
         "name" in right
-            ? [right.name, right.unknown !== undefined]
+            ? [right.name, right.unknown !== undefined, ...(right.allows ?? []).map(identifyRight)]
             : [right.actions, right.resources, identifyProviso(right)],
     );
 }
@@ -172,7 +174,9 @@ const DENYING_NAME = /^(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll$/;
 /** A role that is denied everything has no rights, whatever its other policies allow. */
 export function applyTotalDenial(role: Role): Role {
     const deniesAll = (limit: Right): boolean =>
-        "name" in limit ? DENYING_NAME.test(limit.name) : isAboutEverything(limit, ["*", "*:*"]);
+        "name" in limit
+            ? DENYING_NAME.test(limit.name) || limit.allows?.length === 0
+            : isAboutEverything(limit, ["*", "*:*"]);
     return role.limits?.some(deniesAll) === true ? { ...role, rights: [] } : role;
 }
 
@@ -186,6 +190,8 @@ export function isAboutEverything({ actions, resources, proviso }: Statement, ev
 
 /** @param unknownText stands for a value that is not known */
 export function formatRight(right: Right, unknownText = "an output"): string {
+    if ("name" in right && right.allows)
+        return `${right.name} that allows ${right.allows.map((each) => formatRight(each)).join("; ") || "nothing"}`;
     if ("name" in right) return right.unknown === undefined ? right.name : `${right.name} (${unknownText})`;
     const { actions, resources, proviso } = right;
     const parts = Object.entries(proviso?.parts ?? {}).map(
