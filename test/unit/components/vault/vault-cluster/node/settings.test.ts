@@ -60,7 +60,7 @@ test.each<readonly [string, Partial<NodeSettings>]>([
         expect.objectContaining({
             code: "InvalidInput",
             property,
-            remedy: expect.stringMatching(/^Use .+\.$/),
+            remedy: expect.stringMatching(/ Use .+\.$/),
         }),
     );
 });
