@@ -642,7 +642,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         roles: {
             required: true,
             plain: true,
-            remedy: `Add at least one role under its name, for example { deployer: { ${spellArgument("managedPolicies")}: { … } } }.`,
+            remedy: `Add each role under its name, for example { deployer: { ${spellArgument("managedPolicies")}: { … } } }, or use {} for the provider alone.`,
             kind: "table",
             each: {
                 kind: "object",

@@ -1,6 +1,7 @@
 /** Defines the policy that requires `protect`, the list of callers whom no change may lock out, at every gate. */
 import type { ResourceValidationPolicy } from "@pulumi/policy";
 import { toEngineTypes } from "../provider/engine/engine-names";
+import { isFullyKnown } from "../provider/shared/access/gate";
 import { readRecordedAccess } from "../provider/shared/access/stored/record";
 import { resolvePolicySettings, type AccessPolicyOptions } from "./options";
 import { unwrapProperties, type PlainObject, type PlainValue } from "./properties";
@@ -45,9 +46,11 @@ function findUnprotectedComponent(record: PlainObject): string | undefined {
     const { componentType, componentName, protectedCount, access } = record;
     if (protectedCount !== 0 || typeof componentType !== "string" || typeof componentName !== "string")
         return undefined;
-    // A component without a gate records only what expires, and has no `protect` argument.
-    const hasNoGate = readRecordedAccess({ access })?.gates.length === 0;
-    return hasNoGate ? undefined : `${componentType} "${componentName}"`;
+    // `protect` can list nobody without a gate, as where only expiries are recorded, or at a provider without roles.
+    const isEmpty = readRecordedAccess({ access })?.gates.every(
+        (gate) => gate.entries.length === 0 && isFullyKnown(gate),
+    );
+    return isEmpty === true ? undefined : `${componentType} "${componentName}"`;
 }
 
 function isEmptyList(value: PlainValue | undefined): boolean {

@@ -34,7 +34,7 @@ export function assessStack(
         findings: [
             ...reportUnsettled(unsettled),
             ...checkSubjects(details, owners, listChildren),
-            ...listFindings(details, components, period.now),
+            ...listFindings(details, components, listChildren, period.now),
             ...findFormerSecretIds(details, listChildren, liveFindings, period.now),
             ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]).map(
                 ({ secretIds: _listed, ...finding }) => ({

@@ -32,6 +32,7 @@ const MALFORMED_REMEDY =
 export function listFindings(
     details: StateDetails,
     components: readonly ComponentAccess[],
+    listChildren: ListChildren,
     now: Date,
 ): readonly Finding[] {
     return [
@@ -43,7 +44,7 @@ export function listFindings(
         ...checkImageAges(details, now),
         ...components.flatMap((component) => [
             ...checkReadable(component),
-            ...component.access.gates.flatMap((gate) => checkGate(component, gate, now)),
+            ...component.access.gates.flatMap((gate) => checkGate(component, gate, listChildren, now)),
         ]),
     ];
 }
@@ -159,7 +160,12 @@ function checkReadable({ name, unread, access }: ComponentAccess): readonly Find
     ];
 }
 
-function checkGate({ type, name, unread }: ComponentAccess, gate: Gate, now: Date): readonly Finding[] {
+function checkGate(
+    { id, type, name, unread }: ComponentAccess,
+    gate: Gate,
+    listChildren: ListChildren,
+    now: Date,
+): readonly Finding[] {
     const base = { component: name, topic: "gate" };
     // The resources that could not be read have their own finding.
     const unreadNames = new Set(unread.map((item) => item.name));
@@ -173,8 +179,9 @@ function checkGate({ type, name, unread }: ComponentAccess, gate: Gate, now: Dat
     if (!isFullyKnown(gate)) return [];
     const remedy = gate.hasRecoverySection === true ? gate.recovery : `${gate.recovery} See ${LOCKOUT_PAGE}.`;
     if (gate.entries.length === 0) {
-        // Only HsmCluster may have no clients: the members of its own security group get in too.
-        if (type === "HsmCluster") return [];
+        // The members of an HsmCluster's own security group get in too, and so do the roles that trust a lone provider.
+        const hasRoles = listChildren(id).some((child) => child.type === "aws:iam/role:Role");
+        if (type === "HsmCluster" || (type === "FederatedCredentials" && !hasRoles)) return [];
         return [{ ...base, state: "attention", text: `Nobody has access to ${gate.title}.`, remedy }];
     }
     if (!hasRegular(gate.entries) || hasRegular(listValidEntries(gate, now))) return [];

@@ -12,14 +12,15 @@ import { OPEN_TO_STRANGERS } from "../shared/access/table";
 import { formatItems } from "../shared/access/text";
 import { locatePage } from "../shared/manual";
 import { nameArgument } from "../shared/text/naming";
+import { findPresence, holdsIfMissing, listClaims } from "./claims";
 
-/** Pairs of claims and of the patterns for them that the tokens of at most one owner match. */
-type Pins = readonly (readonly [claims: RegExp, patterns: RegExp])[];
+/** Pairs of a standard claim and of the patterns for it that the tokens of at most one owner match. */
+type Pins = readonly (readonly [claim: string, patterns: RegExp])[];
 
 /** A whole name or ID, which a path may follow. */
 const OWNER = /^[^*?/]+(\/|$)/;
 /** One subject, or a pattern whose first field is whole, as in `organization:example:*`. */
-const FIRST_FIELD: Pins[number] = [/^sub$/, /^[^*?]+$|^\w+:[^*?:/]+[:/]/];
+const FIRST_FIELD: Pins[number] = ["sub", /^[^*?]+$|^\w+:[^*?:/]+[:/]/];
 
 /**
  * The caller chooses the audience, so it only counts where listed. Pulumi Cloud is absent because its audience is always
@@ -30,43 +31,32 @@ const PUBLIC_ISSUERS: readonly (readonly [issuer: RegExp, pins: Pins])[] = [
         /^(vs)?token\.actions\.githubusercontent\.com$/,
         [
             // A template may put the owner anywhere, or leave it out. GitHub escapes the colons in values.
-            [
-                /^sub$/,
-                /(^|:)(repo|repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref):[^*?:/@]+([:/@]|$)/,
-            ],
+            ["sub", /(^|:)(repo|repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref):[^*?:/@]+([:/@]|$)/],
             // No token matches a subject that does not begin with the name of a claim.
             [
-                /^sub$/,
+                "sub",
                 /^(?!re[fp]|actor|aud|base_|check_|en[tv]|event|head_|iss|job_|pull_|run|sha|workflow)[^*?:]+(:|$)/,
             ],
-            // Anyone can call a public reusable workflow, or make another user the actor: neither claim is here.
-            [/^(repository(_owner)?(_id)?|enterprise(_id)?|workflow_ref)$/, OWNER],
         ],
     ],
-    [/^gitlab\.com$/, [FIRST_FIELD, [/^(namespace|project)_(id|path)$/, OWNER]]],
+    [/^oidc\.vercel\.com$/, [FIRST_FIELD, ["aud", /^https:\/\/vercel\.com\/./]]],
     [
-        /^agent\.buildkite\.com$/,
-        [FIRST_FIELD, [/^(organization_slug|(organization|pipeline|cluster)_id)$/, OWNER]],
-    ],
-    [/^app(\.eu)?\.terraform\.io$/, [FIRST_FIELD, [/^terraform_(organization_name|\w+_id)$/, OWNER]]],
-    [/^oidc\.vercel\.com$/, [FIRST_FIELD, [/^aud$/, /^https:\/\/vercel\.com\/./]]],
-    [
-        /^(oidc\.codefresh\.io|scalr\.io|proidc\.upbound\.io|tokens\.cloud\.shisho\.dev|studio\.datachain\.ai\/api|oidc-configuration\.audit-log\.githubusercontent\.com)$/,
+        /^(gitlab\.com|agent\.buildkite\.com|app(\.eu)?\.terraform\.io|oidc\.codefresh\.io|scalr\.io|proidc\.upbound\.io|tokens\.cloud\.shisho\.dev|studio\.datachain\.ai\/api|oidc-configuration\.audit-log\.githubusercontent\.com)$/,
         [FIRST_FIELD],
     ],
     [
         /^accounts\.google\.com$/,
         [
-            [/^(sub|google\/organization_number)$/, OWNER],
+            ["sub", OWNER],
             // For a service account, AWS takes its numeric ID as the audience.
-            [/^aud$/, /^\d+$/],
-            [/^email$/, /^[^*?]+$|@(?!(gmail|googlemail|(developer|appspot)\.gserviceaccount)\.com$)[^*?]+$/],
+            ["aud", /^\d+$/],
+            ["email", /^[^*?]+$|@(?!(gmail|googlemail|(developer|appspot)\.gserviceaccount)\.com$)[^*?]+$/],
         ],
     ],
 ];
 
-/** How the trust policy of an adopted role words a condition that requires a claim, up to the claim's name. */
-const REQUIRED_CLAIM = /^the condition \S*String(Equals|Like)\w* \S+:/;
+/** The attribute of a condition of an adopted role that no argument expresses, with its operator, key and values. */
+const CONDITION_TEXT = /^the condition (\S*String(?:Equals|Like)\w*) (\S+) (.*)$/;
 
 /** Returns what to report if a subject leaves the owner open and no claim pins it. It has no secret. */
 export function findOpenSubjects({
@@ -128,12 +118,13 @@ function selectOpen(entry: Entry): Entry | [] {
     const [, pins] = PUBLIC_ISSUERS.find(([pattern]) => pattern.test(issuer)) ?? [];
     // An entry has no subject if its role's trust policy could not be read. The gate lists that as unchecked.
     if (pins === undefined || conditions.subject === undefined) return [];
+    const owners = listClaims(issuer, ["owner", "optionalOwner"]).map((claim) => [claim, OWNER] as const);
     let open = entry;
     for (const [attribute, condition] of Object.entries(conditions)) {
         const unpinned = listAlternatives(condition).filter((alternative) => {
-            const [claim, patterns] = readClaim(attribute, readCondition(alternative) ?? "");
-            return !pins.some(
-                ([claims, pin]) => claims.test(claim) && patterns.every((each) => pin.test(each)),
+            const [claim, patterns] = readClaim(issuer, attribute, readCondition(alternative) ?? "");
+            return ![...pins, ...owners].some(
+                ([name, pin]) => name === claim && patterns.every((each) => pin.test(each)),
             );
         });
         if (unpinned.length === 0) return [];
@@ -142,10 +133,15 @@ function selectOpen(entry: Entry): Entry | [] {
     return open;
 }
 
-/** Returns a condition's claim, and the patterns of which one must match. Some conditions are only stored as text. */
-function readClaim(attribute: string, value: string): readonly [claim: string, patterns: readonly string[]] {
+/** Returns the claim that a condition requires, if any, and the patterns of which one must match. */
+function readClaim(
+    issuer: string,
+    attribute: string,
+    value: string,
+): readonly [claim: string, patterns: readonly string[]] {
     if (value !== APPLIES) return [{ subject: "sub", clientId: "aud" }[attribute] ?? attribute, [value]];
-    const text = attribute.replace(REQUIRED_CLAIM, "");
-    const [claim = ""] = text.split(" ");
-    return [claim, text.split(" or ").map((each) => each.replace(`${claim} `, "").replace(/ except .*/, ""))];
+    const [, operator = "", key = "", text = ""] = CONDITION_TEXT.exec(attribute) ?? [];
+    const values = text.split(" or ");
+    const isRequired = findPresence(issuer, key) === "always" || !holdsIfMissing({ operator, values });
+    return [isRequired ? key.replace(`${issuer}:`, "") : "", values];
 }

@@ -7,10 +7,11 @@ import type { Evidence } from "../../shared/access/facts";
 import { isObject } from "../../shared/arguments/type-guards";
 import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "./access";
 import type { Declared } from "./declared";
-import { filterRoles, readProvider, readRole } from "./deployed-access";
+import { filterRoles, listMissingKeys, readProvider, readRole } from "./deployed-access";
 import {
     compareBoundary,
     compareInlinePolicies,
+    compareLoneProvider,
     compareOthersClients,
     compareProvider,
     compareRole,
@@ -128,11 +129,12 @@ export function listRemovals(declared: Declared, existing: Existing, policies: P
         adoptsProvider
             ? compareProvider(properties, declared.provider, tags)
             : compareOthersClients(otherRoles, provider, declared.provider),
+        ...(existing.loneProvider ? [compareLoneProvider(existing.loneProvider, declared.provider)] : []),
         ...ofRoles,
     ];
 }
 
-/** Warns about the arguments that `adopt` keeps from taking effect. */
+/** Warns about the arguments that `adopt` keeps from taking effect, and the conditions that AWS cannot test. */
 export function listAdoptionWarnings(
     declared: Declared,
     existing: Existing,
@@ -163,8 +165,13 @@ export function listAdoptionWarnings(
         ]);
         names.delete("");
         const list = [...names].sort().map((argument) => nameArgument(argument));
-        if (list.length === 0) return [];
-        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`;
+        const missing = listMissingKeys(properties, provider);
+        return [
+            list.length > 0 &&
+                `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`,
+            missing.length > 0 &&
+                `AWS cannot test ${joinNames(missing)} in the trust policy of the role "${role.name}". It treats such a key as missing, so its condition holds for every sign-in or for none. Say what was meant in the role's arguments, and remove ${nameArgument("adopt")}.`,
+        ].filter((text) => text !== false);
     });
 }
 

@@ -136,9 +136,9 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
     saml?: SamlTrustArgs;
     oidc?: OidcTrustArgs;
     /**
-     * Roles by their names in IAM.
+     * Roles by their names in IAM. With `{}`, the stack owns only the provider, which other stacks name in `existingArn`.
      *
-     * @remedy Add at least one role under its name, for example { deployer: { managedPolicies: { … } } }.
+     * @remedy Add each role under its name, for example { deployer: { managedPolicies: { … } } }, or use {} for the provider alone.
      */
     roles: Record<string, FederatedRoleArgs>;
     /**

@@ -1,5 +1,6 @@
 /** Reads who can sign in from the properties of a provider and of roles, as IAM or the stack's state has them. */
 import { z } from "zod";
+import { findPresence, holdsIfMissing } from "../../../provider/aws/claims";
 import { matchesAny } from "../../../provider/shared/access/patterns";
 import {
     formatClause,
@@ -15,10 +16,8 @@ export type Properties = DeployedChild["outputs"];
 const samlProviderSchema = z.object({ name: z.string(), samlMetadataDocument: z.string() });
 const oidcProviderSchema = z.object({ url: z.string(), clientIdLists: z.array(z.string()) });
 
-const STRING_OPERATOR = /^(?:For(All|Any)Values?:)?String(Not)?(Equals|Like)(IfExists)?$/;
+const STRING_OPERATOR = /^(?:For(?:All|Any)Values?:)?String(Not)?(Equals|Like)(?:IfExists)?$/;
 const SIGN_IN_PAGE = /^https:\/\/(?:([^.]+)\.)?signin\.[\w.-]+\/saml(\/acs\/.+)?$/;
-/** Every sign-in has one value for each of these, so an operator's prefix and suffix make no difference. */
-const ALWAYS_PRESENT = ["sub", "aud", "iss", "saml:aud", "sts:rolesessionname"];
 
 /** Returns the roles that the component has declared, whose suffix is their IAM name. A program may add others. */
 export function filterRoles(children: readonly DeployedChild[]): readonly DeployedChild[] {
@@ -38,6 +37,40 @@ export function readProvider(properties: Properties | undefined): TrustedProvide
     return { oidc: { issuer, clientIds: oidc.clientIdLists } };
 }
 
+function getHost(provider: TrustedProvider): string | undefined {
+    return "oidc" in provider ? provider.oidc.issuer.slice("https://".length).toLowerCase() : undefined;
+}
+
+/** Returns whether a statement's principal is the provider, in the role's account. */
+function namesProvider({ principal }: Clause, { arn }: Properties, provider: TrustedProvider): boolean {
+    const resource =
+        "oidc" in provider
+            ? `oidc-provider/${provider.oidc.issuer.slice("https://".length)}`
+            : `saml-provider/${provider.samlName}`;
+    return principal.endsWith(`${String(arn).split(":")[4] ?? ""}:${resource}`);
+}
+
+/** Lists the keys that a trust policy tests, although no sign-in through the provider has them. */
+export function listMissingKeys(properties: Properties, provider: TrustedProvider): readonly string[] {
+    const keys = listClauses(properties.assumeRolePolicy)
+        .filter((clause) => clause.principal === "*" || namesProvider(clause, properties, provider))
+        .flatMap(({ conditions }) => conditions.map(({ key }) => key));
+    return [...new Set(keys)].filter((key) => findPresence(getHost(provider), key) === "never");
+}
+
+/** Leaves out the conditions that hold for every sign-in, and the whole statement if one holds for none. */
+function dropConstantConditions(clause: Clause, host: string | undefined): Clause | [] {
+    const results = clause.conditions.map((condition) => {
+        const presence = findPresence(host, condition.key);
+        if (presence === "never") return holdsIfMissing(condition, clause.effect);
+        return presence === "always" && condition.operator === "Null"
+            ? condition.values.some((value) => value.toLowerCase() === "false")
+            : undefined;
+    });
+    const conditions = clause.conditions.filter((_condition, index) => results[index] === undefined);
+    return results.includes(false) ? [] : { ...clause, conditions };
+}
+
 /** Returns the role once for each way in which its trust policy admits somebody. */
 export function readRole(
     name: string,
@@ -46,18 +79,12 @@ export function readRole(
 ): readonly TrustingRole[] {
     const clauses = listClauses(properties.assumeRolePolicy);
     if (clauses.length === 0) return [{ name, isUnread: true }];
-    const [resource, signIn] =
-        "oidc" in provider
-            ? [
-                  `:oidc-provider/${provider.oidc.issuer.slice("https://".length)}`,
-                  "sts:assumerolewithwebidentity",
-              ]
-            : [`:saml-provider/${provider.samlName}`, "sts:assumerolewithsaml"];
-    const account = String(properties.arn).split(":")[4] ?? "";
+    const host = getHost(provider);
+    const signIn = host === undefined ? "sts:assumerolewithsaml" : "sts:assumerolewithwebidentity";
+    const isOwn = (clause: Clause): boolean =>
+        namesProvider(clause, properties, provider) && !clause.action.includes(" ");
     const allowed = clauses.filter(({ effect }) => effect === "Allow");
-    const own = allowed.filter(
-        ({ principal, action }) => principal.endsWith(account + resource) && !action.includes(" "),
-    );
+    const own = allowed.filter(isOwn).flatMap((clause) => dropConstantConditions(clause, host));
     const select = (wanted: string) => own.filter(({ action }) => matchesAny([action.toLowerCase()], wanted));
     const [signIns, tagging, identifying] = [
         select(signIn),
@@ -67,12 +94,19 @@ export function readRole(
     // A second statement often allows the tags or the source identity, on the same conditions or fewer.
     const appliesTo = (extra: Clause, { conditions }: Clause): boolean =>
         extra.conditions.every((each) => conditions.map(formatCondition).includes(formatCondition(each)));
-    const denials = clauses.filter((clause) => !allowed.includes(clause));
+    const isForProvider = (clause: Clause): boolean => clause.principal === "*" || isOwn(clause);
+    const denials = clauses
+        .filter((clause) => !allowed.includes(clause))
+        .flatMap((clause) => (isForProvider(clause) ? dropConstantConditions(clause, host) : clause));
+    const signInDenials = denials.filter(
+        (clause) => isForProvider(clause) && matchesAny([clause.action.toLowerCase()], signIn),
+    );
+    const principals = new Set(allowed.flatMap((clause) => (isOwn(clause) ? [] : clause.principal)));
+    const others = [...principals].map((principal) => ({ name, principal }));
+    if (signInDenials.some(({ conditions }) => conditions.length === 0)) return others;
     // Denying the sign-in on one condition is the same as allowing it on the opposite one.
-    const inverted = denials.filter(
-        ({ principal, action, conditions }) =>
-            (principal === "*" || principal.endsWith(account + resource)) &&
-            matchesAny([action.toLowerCase()], signIn) &&
+    const inverted = signInDenials.filter(
+        ({ conditions }) =>
             conditions.length === 1 &&
             conditions.every(({ operator }) => ["StringEquals", "StringLike"].includes(operator)),
     );
@@ -88,45 +122,47 @@ export function readRole(
             name,
             ...(typeof properties.path === "string" && { path: properties.path }),
             allowSessionTags: tagging.some((extra) => appliesTo(extra, clause)),
-            ...readConditions({ ...clause, conditions: [...clause.conditions, ...exclusions] }, restrictions),
+            ...readConditions(host, [...clause.conditions, ...exclusions], restrictions),
         };
         const isIdentityOptional =
             !role.sourceIdentities && identifying.some((extra) => appliesTo(extra, clause));
         return isIdentityOptional ? [role, { ...role, sourceIdentities: ["*"] }] : [role];
     });
-    const principals = new Set(allowed.flatMap((clause) => (own.includes(clause) ? [] : clause.principal)));
-    return [...ways, ...[...principals].map((principal) => ({ name, principal }))];
+    return [...ways, ...others];
 }
 
 /** Sorts a statement's conditions into a role's arguments. Those that no argument can express become `restrictions`. */
 function readConditions(
-    { principal, conditions }: Clause,
+    host: string | undefined,
+    conditions: Clause["conditions"],
     common: readonly string[],
 ): Omit<TrustingRole, "name"> {
-    const host = principal.slice(principal.indexOf("/") + 1).toLowerCase();
     const required: Record<string, string[]> = {};
     const excludedClaims: Record<string, string[]> = {};
     const unsorted: Clause["conditions"][number][] = [];
-    for (const condition of conditions) {
+    const demands = conditions.filter(
+        (each) => each.operator === "Null" && each.key.startsWith(`${host}:`) && !holdsIfMissing(each),
+    );
+    const demanded = demands.map(({ key }) => key);
+    for (const condition of conditions.filter((each) => !demands.includes(each))) {
         const { operator, key, values } = condition;
-        const isClaim = principal.includes(":oidc-provider/") && key.startsWith(`${host}:`);
+        const isClaim = host !== undefined && key.startsWith(`${host}:`);
         const name = isClaim ? key.slice(host.length + 1) : key;
-        const [, quantifier, not, test, ifExists] = STRING_OPERATOR.exec(operator) ?? [];
-        const isPresent = ALWAYS_PRESENT.includes(name);
-        const admitsMissing =
-            ifExists !== undefined || (quantifier ? quantifier === "All" : not !== undefined);
+        const [, not, test] = STRING_OPERATOR.exec(operator) ?? [];
+        // With one value for the key, an operator's prefix and suffix make no difference.
+        const isPresent = findPresence(host, key) === "always" || (name !== "amr" && demanded.includes(key));
         const isPatterns =
             (test === "Like" || (test === "Equals" && !/[*?]/.test(values.join()))) &&
-            (isPresent || admitsMissing === (not !== undefined)) &&
+            (isPresent || holdsIfMissing(condition) === (not !== undefined)) &&
             (isClaim || isPresent || name === "sts:sourceidentity") &&
             (name !== "saml:aud" || values.every((page) => SIGN_IN_PAGE.test(page)));
         // The provider only accepts its own issuer anyway.
         if (name === "iss" && !not && values.some((url) => url.toLowerCase().endsWith(`//${host}`))) continue;
-        if (isPresent && operator === "Null" && values.join() === "false") continue;
         if (isPatterns && not && isClaim) (excludedClaims[name] ??= []).push(...values);
         else if (isPatterns && !not && !(name in required)) required[name] = [...values];
         else unsorted.push(condition);
     }
+    for (const key of demanded) required[key.slice(`${host}:`.length)] ??= ["*"];
     const { sub: subjects, aud: clientIds, "saml:aud": pages, ...others } = required;
     const { "sts:rolesessionname": sessionNames, "sts:sourceidentity": sourceIdentities, ...claims } = others;
     const signInRegions = pages?.flatMap((page) => SIGN_IN_PAGE.exec(page)?.[1] ?? []);

@@ -4,6 +4,7 @@ import { matchesAny } from "../../../provider/shared/access/patterns";
 import type { Removal } from "../../../provider/shared/access/removals";
 import { parseDuration } from "../../../provider/shared/duration";
 import { isObject } from "../../shared/arguments/type-guards";
+import type { DeployedChild } from "../../shared/state/find-deployment";
 import { listLostStatements } from "../../../provider/shared/iam-statements";
 import { listCredentials, requirePresence, type TrustedProvider, type TrustingRole } from "./access";
 import type { DeclaredRole } from "./declared";
@@ -26,6 +27,35 @@ export function compareProvider(properties: Properties, planned: TrustedProvider
         items: [...names.filter((name) => !kept.includes(name)), ...listLostTags(properties.tags, tags)],
         fix: `use ${nameArgument("existingArn")} in place of ${nameArgument("adoptArn")}, which leaves the provider as it is. Or declare all that it has in ${nameArgument("oidc" in planned ? "oidc.clientIds" : "saml.metadata")} and ${nameArgument("tags")}`,
     };
+}
+
+/**
+ * Names what a provider without roles stops accepting. The roles that trust it are elsewhere, so any client ID may be
+ * a role's only one. Every role accepts all signing keys, so one that stays is enough.
+ */
+export function compareLoneProvider(
+    { outputs, secretNames }: DeployedChild,
+    after: TrustedProvider,
+): Removal {
+    const before = readProvider(outputs) ?? after;
+    const [names, kept] = [listCredentials(before), listCredentials(after)];
+    const lost = names.filter((name) => !kept.includes(name));
+    const from = "the identity provider, which roles outside this component may trust";
+    const [oldName, newName] = [before, after].map((each) =>
+        "oidc" in each ? `the issuer ${each.oidc.issuer}` : `the name ${each.samlName}`,
+    );
+    if (oldName !== undefined && oldName !== newName) {
+        const fix = "add a second FederatedCredentials for the new provider, and move the roles to it";
+        return { kind: "swap", from, items: [oldName], fix };
+    }
+    if ("oidc" in after)
+        return {
+            from,
+            items: secretNames?.includes("clientIdLists") === true ? lost.map(() => "[secret]") : lost,
+            fix: `keep it in ${nameArgument("oidc.clientIds")} until no role needs it`,
+        };
+    const fix = `keep the old metadata in ${nameArgument("saml.formerMetadata")} until the identity provider signs with the new key`;
+    return { kind: "swap", from, items: lost.length === names.length ? lost : [], fix };
 }
 
 /** Names the roles of other resources that would keep none of their client IDs, which no table of this component shows. */

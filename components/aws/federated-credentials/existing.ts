@@ -2,6 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { listValues, readCondition, type Gate } from "../../../provider/shared/access/gate";
+import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../shared/access/stored-access";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
@@ -11,7 +13,7 @@ import { acceptsSame, SHARED_PROVIDER, type TrustedProvider } from "./access";
 import type { CheckContext } from "./context";
 import { filterRoles, readProvider, type Properties } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
-import { lookUpProvider, lookUpRole } from "./look-up";
+import { findProviderArn, lookUpProvider, lookUpRole } from "./look-up";
 import { TRUST_STATEMENT_ID } from "./policies";
 import { readInlinePolicies } from "./rights";
 import { listRoles, type FederationSettings, type RoleSettings } from "./schema";
@@ -35,6 +37,8 @@ export interface Existing {
     /** Whether the stack has that provider already, as its own or not. */
     readonly isSameProvider: boolean;
     readonly adoptsProvider: boolean;
+    /** The component's own deployed provider, if there are no roles before or after the update. */
+    readonly loneProvider: DeployedChild | undefined;
     /** The tags that the program gives a provider that it adopts. */
     readonly tags?: unknown;
     /** The stack's other roles that trust the component's own provider. */
@@ -49,19 +53,23 @@ export async function readExisting(
     findAwsProvider: RoleLookup["findAwsProvider"],
 ): Promise<Existing> {
     const children = await readChildren();
-    const deployed = children.find(
-        ({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"),
-    )?.outputs;
+    const child = children.find(({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"));
+    const deployed = child?.outputs;
     const { adoptArn, existingArn } = args.saml ?? args.oidc ?? {};
     const arn = adoptArn ?? (await valueIfKnown(pulumi.output(existingArn)));
     const isNew = arn !== deployed?.arn;
+    const [gate] = readStoredAccess(children, undefined).recorded ?? [];
+    const isShared = existingArn !== undefined;
+    const hasOwned = gate !== undefined && gate.unmanaged?.includes(SHARED_PROVIDER) !== true;
+    const hasRoles = filterRoles(children).length > 0 && Object.keys(args.roles).length > 0;
+    const isReleased = isShared && (arn === undefined || !isNew);
+    const loneProvider = hasOwned && !hasRoles && !isReleased ? child : undefined;
+    const known = { isSameProvider: !isNew, loneProvider };
     // Users' unit tests have no account, and count the resources.
     if (!canRunProviders() || hasTestingMocks())
-        return { provider: deployed, isSameProvider: !isNew, adoptsProvider: false, roles: new Map() };
-    const [gate] = readStoredAccess(children, undefined).recorded ?? [];
+        return { ...known, provider: deployed, adoptsProvider: false, roles: new Map() };
     const roles = selectRoles(args, children, gate);
-    const isOwned = !isNew && gate !== undefined && gate.unmanaged?.includes(SHARED_PROVIDER) !== true;
-    const isShared = existingArn !== undefined;
+    const isOwned = !isNew && hasOwned;
     const adoptsProvider =
         !isShared && ((adoptArn !== undefined && !isOwned) || dropsOthersClient(deployed, planned, gate));
     const readsRoles = roles.some(({ mustRead }) => mustRead);
@@ -101,15 +109,49 @@ export async function readExisting(
                 String(role.assumeRolePolicy).includes(`"${providerArn}"`),
         );
     return {
+        ...known,
         otherRoles,
         provider: properties,
-        isSameProvider: !isNew,
         // A preview reads nothing while its AWS provider's settings are unknown.
         adoptsProvider:
             adoptsProvider && (readProvider(properties) !== undefined || !pulumi.runtime.isDryRun()),
         tags: adoptsProvider ? (await resolvePlanned(args.tags ?? {})).all : {},
         roles: existingRoles,
     };
+}
+
+/**
+ * Refuses a preview that would create a provider which the account has. It waits for the child, because only the engine
+ * knows whether an alias or an import makes that an existing one, and which AWS provider a transform has given it.
+ */
+export async function refuseTakenProvider(
+    { kind, name, parent, readChildren }: CheckContext,
+    { saml, oidc }: FederationSettings,
+    child: pulumi.CustomResource,
+    findAwsProvider: RoleLookup["findAwsProvider"],
+): Promise<void> {
+    const { adoptArn, existingArn } = saml ?? oidc ?? {};
+    if (!pulumi.runtime.isDryRun() || !canRunProviders() || hasTestingMocks()) return;
+    if ((adoptArn ?? existingArn) !== undefined || (await valueIfKnown(child.id))) return;
+    const issuer = await valueIfKnown(pulumi.output(oidc?.issuer));
+    if (oidc !== undefined && issuer === undefined) return;
+    const resource = issuer?.replace("https://", "oidc-provider/") ?? `saml-provider/${saml?.name ?? name}`;
+    // A preview may lack credentials, or the right to read providers. AWS itself refuses a second one.
+    const arn = await findAwsProvider(undefined)
+        .then((provider) => findProviderArn({ name, parent, provider }, resource))
+        .catch(() => undefined);
+    const children = await readChildren();
+    const [gate] = readStoredAccess(children, undefined).recorded ?? [];
+    const isReplaced =
+        children.some(({ outputs }) => outputs.arn === arn) &&
+        gate?.unmanaged?.includes(SHARED_PROVIDER) !== true;
+    if (arn === undefined || isReplaced) return;
+    const line = nameArgument("existingArn", JSON.stringify(arn));
+    const remedy = oidc
+        ? `To use it, add ${line} to ${nameArgument("oidc")}.`
+        : `If it is another identity provider's, choose another name. To use it, give ${nameArgument("saml")} ${line} in place of ${nameArgument("metadata")} and ${nameArgument("name")}.`;
+    const reason = `The account has this identity provider already, and AWS allows no second one. ${remedy} If nothing else manages it, this stack can own it with that ARN in ${nameArgument("adoptArn")} instead.`;
+    throwIfFailures(kind, name, [{ property: oidc ? "oidc.issuer" : "saml.name", reason }]);
 }
 
 /** Lists the program's client IDs that a provider is known to lack. */

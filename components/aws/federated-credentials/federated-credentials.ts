@@ -10,6 +10,7 @@ import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
 import { createRoleLookup } from "./deployer";
+import { refuseTakenProvider } from "./existing";
 import { findAdoptedRoles } from "./leaving-roles";
 import { createFederationSchema, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";
@@ -82,6 +83,9 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             settings,
             buildProviderProtection(context.protection, settings, providerPassed),
         );
+        const isFree = checkContext.guard(() =>
+            refuseTakenProvider(checkContext, settings, provider, deployer.findAwsProvider),
+        );
         // The ARN contains the issuer, and so is a secret if that is.
         const providerArn = pulumi
             .all([provider.arn, (settings.saml ?? settings.oidc)?.existingArn, settings.oidc?.issuer])
@@ -106,7 +110,7 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         this.roles = Object.fromEntries(roles) as Record<RoleName, FederatedRole>;
         this.guardPolicy = pulumi.output(settings.guard && guardPolicy);
         // Only a change that has passed may forget an adopted role.
-        const adoptedRoles = Promise.all([adopted, passed]).then(([{ names }]) =>
+        const adoptedRoles = Promise.all([adopted, passed, isFree]).then(([{ names }]) =>
             names.length > 0 ? names : undefined,
         );
         this.registerOutputs({ adoptedRoles, providerArn, roles: this.roles, guardPolicy: this.guardPolicy });
@@ -114,10 +118,10 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
 }
 
 function createIamProvider(
-    { name, parent, tags, gate }: FederationContext,
+    { name, parent, tags, gate, readChildren }: FederationContext,
     settings: FederationSettings,
     protection: pulumi.CustomResourceOptions,
-): pulumi.Resource & { readonly arn: pulumi.Output<string> } {
+): pulumi.CustomResource & { readonly arn: pulumi.Output<string> } {
     const { saml, oidc } = settings;
     const { adoptArn, existingArn } = saml ?? oidc ?? {};
     // Under this name, a read also makes Pulumi let go of a provider that the component has owned so far.
@@ -138,17 +142,20 @@ function createIamProvider(
         );
     }
     const { metadata = "", formerMetadata } = saml ?? {};
-    const samlMetadataDocument = pulumi.output({ metadata, formerMetadata }).apply((resolved) => {
+    const samlMetadataDocument = pulumi.output({ metadata, formerMetadata }).apply(async (resolved) => {
+        const document =
+            resolved.formerMetadata === undefined
+                ? cleanMetadata(resolved.metadata)
+                : withFormerKeys(resolved.metadata, resolved.formerMetadata);
         const expiredAt = findExpiredValidUntil(resolved.metadata, new Date());
-        if (expiredAt !== undefined) {
+        if (expiredAt === undefined) return document;
+        // AWS does not enforce the date, and `status` lists it for a deployed document.
+        if (!(await readChildren()).some(({ outputs }) => outputs.samlMetadataDocument === document))
             warn(
                 `${spellArgument("saml.metadata")} says that it was valid until ${expiredAt}. If people can no longer sign in, fetch it again from the identity provider.`,
                 parent,
             );
-        }
-        return resolved.formerMetadata === undefined
-            ? cleanMetadata(resolved.metadata)
-            : withFormerKeys(resolved.metadata, resolved.formerMetadata);
+        return document;
     });
     return new (aws("iam/samlProvider").SamlProvider)(
         `${name}-provider`,

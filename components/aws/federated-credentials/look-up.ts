@@ -26,6 +26,21 @@ export async function lookUpProvider(
     return { ...found, ...(await splitTags(found.tags, opts)) };
 }
 
+/**
+ * Returns the ARN of a provider in the caller's account. A lookup by URL would need the right to list all providers.
+ * @param resource the end of its ARN
+ * @throws if there is none
+ */
+export async function findProviderArn(options: LookupOptions, resource: string): Promise<string | undefined> {
+    const { parent, provider } = options;
+    const caller = await aws("getCallerIdentity").getCallerIdentity({}, { parent, provider });
+    // A preview gets no answer while it lacks the provider's settings.
+    if (!caller.accountId) return undefined;
+    const arn = `arn:${caller.arn.split(":")[1] ?? ""}:iam::${caller.accountId}:${resource}`;
+    const found = await lookUpProvider(options, arn, resource.startsWith("oidc"));
+    return found.arn === arn ? arn : undefined;
+}
+
 /** @param policyNames the inline policies whose documents are needed, if the role has them */
 export async function lookUpRole(
     { name, ...opts }: LookupOptions,

@@ -8,7 +8,6 @@ import {
 } from "../../shared/iam-policies";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
-import { toClaimName } from "./claims";
 import { nameArgument } from "../../../provider/shared/text/naming";
 
 /** AWS's sign-in hosts by partition. Regional hosts are subdomains, such as eu-west-3.signin.aws.amazon.com. */
@@ -75,10 +74,10 @@ export function buildOidcTrust(
     const { subjects = [], claims, excludedClaims = {} } = conditions;
     const tests: Record<string, ConditionValues> = { StringEquals: { [`${issuer}:aud`]: clientIds } };
     const add = (patternsByClaim: ConditionValues, operator: string, quantifier: string): void => {
-        for (const [key, patterns] of Object.entries(patternsByClaim)) {
+        for (const [claim, patterns] of Object.entries(patternsByClaim)) {
             // Only `amr` is a list.
-            const test = toClaimName(key) === "amr" ? `${quantifier}:${operator}` : operator;
-            tests[test] = { ...tests[test], [`${issuer}:${toClaimName(key)}`]: patterns };
+            const test = claim === "amr" ? `${quantifier}:${operator}` : operator;
+            tests[test] = { ...tests[test], [`${issuer}:${claim}`]: patterns };
         }
     };
     add({ sub: subjects, ...claims }, "StringLike", "ForAnyValue");

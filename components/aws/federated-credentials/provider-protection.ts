@@ -19,7 +19,7 @@ import type { FederationSettings } from "./schema";
  */
 export function buildProviderProtection(
     protection: ComponentContext["protection"],
-    { allowLockout, oidc }: FederationSettings,
+    { allowLockout, oidc, roles }: FederationSettings,
     passed: Promise<{ readonly isConfirmed: boolean }>,
 ): pulumi.CustomResourceOptions {
     // Only a transform can make an option wait for the check, and mocks have no transforms.
@@ -27,7 +27,11 @@ export function buildProviderProtection(
     const liftIfConfirmed: pulumi.ResourceTransform = async (child) => {
         const { protect: _protect, ...opts } = child.opts;
         const isUnknown = hasUnknown((await resolvePlanned(oidc?.issuer)).all);
-        return (await passed).isConfirmed || isUnknown ? replaceOptions(child, opts) : undefined;
+        // Without roles, the confirmation is that of a removal, which the verdict does not report.
+        const isAloneConfirmed = allowLockout !== undefined && Object.keys(roles).length === 0;
+        return (await passed).isConfirmed || isAloneConfirmed || isUnknown
+            ? replaceOptions(child, opts)
+            : undefined;
     };
     return protection.protect === true ? { ...protection, transforms: [liftIfConfirmed] } : {};
 }

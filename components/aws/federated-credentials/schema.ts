@@ -1,6 +1,8 @@
 /** Defines the defaults and limits of FederatedCredentials' arguments. */
 import { z } from "zod";
+import { listClaims } from "../../../provider/aws/claims";
 import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
+import { joinNames } from "../../../provider/shared/text/join-names";
 import { isPlainObject } from "../../../provider/shared/text/mask-arguments";
 import {
     oidcProviderArnField,
@@ -10,14 +12,7 @@ import {
 } from "../../shared/arguments/aws-fields";
 import { protectField, checkedText, durationBetween, textField } from "../../shared/arguments/fields";
 import { isPlain } from "../../shared/arguments/plain-values";
-import {
-    ifKnown,
-    isGiven,
-    knownEntries,
-    refuseDuplicates,
-    refuseIf,
-    rule,
-} from "../../shared/arguments/rules";
+import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arguments/rules";
 import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
 import type {
     FederatedCredentialsArgs,
@@ -26,7 +21,6 @@ import type {
     OidcTrustArgs,
     SamlTrustArgs,
 } from "./args";
-import { findClaimProblem, toClaimName } from "./claims";
 import { buildGuardPolicy } from "./policies";
 import { findFormerMetadataProblem, findMetadataProblem } from "./saml-metadata";
 import { CLAIM_MAPS, estimateTrustLengths, listKnownTexts } from "./trust";
@@ -186,11 +180,6 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             ),
             rule((args, refuse) => {
                 const names = listRoleNames(args.roles).map((role) => role.toLowerCase());
-                if (names.length === 0)
-                    refuse(
-                        "roles",
-                        `Add at least one role under its name, for example { deployer: { ${spellArgument("managedPolicies")}: { … } } }.`,
-                    );
                 if (new Set(names).size < names.length)
                     refuse(
                         "roles",
@@ -214,26 +203,11 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             }),
             rule(({ oidc, roles }, refuse) => {
                 for (const [label, role] of knownEntries(roles))
-                    for (const map of CLAIM_MAPS) {
-                        const keys = Object.keys(ifKnown(role, map) ?? {});
-                        const locate = (key: string): string => `roles["${label}"].${map}["${key}"]`;
-                        for (const key of keys) {
-                            const problem = oidc
-                                ? findClaimProblem(oidc.issuer, key)
-                                : "Only OpenID Connect tokens have claims. Remove it.";
-                            if (["aud", map === "claims" && "sub"].includes(toClaimName(key)))
-                                refuse(
-                                    locate(key),
-                                    `Use ${nameArgument("subjects")} for the subject, and ${nameArgument("oidc.clientIds")} for the audience.`,
-                                );
-                            else if (problem) refuse(locate(key), problem);
+                    for (const map of CLAIM_MAPS)
+                        for (const claim of Object.keys(ifKnown(role, map) ?? {})) {
+                            const problem = findClaimProblem(oidc, map, claim);
+                            if (problem) refuse(`roles["${label}"].${map}["${claim}"]`, problem);
                         }
-                        refuseDuplicates(
-                            refuse,
-                            keys.map((key) => [locate(key), toClaimName(key)]),
-                            "Combine the two lists.",
-                        );
-                    }
             }),
             rule((args, refuse) => {
                 for (const [role, length] of estimateTrustLengths(name, args)) {
@@ -248,6 +222,20 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                 "If the identity provider fails, nobody could restore access. Add a role or user that does not depend on the identity provider.",
             ),
         );
+
+/** Requiring a claim that AWS cannot test would admit nobody, and excluding it would exclude nobody. */
+function findClaimProblem(
+    oidc: { readonly issuer: string } | undefined,
+    map: (typeof CLAIM_MAPS)[number],
+    claim: string,
+): string | undefined {
+    if (oidc === undefined) return "Only OpenID Connect tokens have claims. Remove it.";
+    if (claim === "aud" || (claim === "sub" && map === "claims"))
+        return `Use ${nameArgument("subjects")} for the subject, and ${nameArgument("oidc.clientIds")} for the audience.`;
+    const known = listClaims(oidc.issuer.slice("https://".length));
+    if (known.includes(claim)) return undefined;
+    return `AWS would treat this claim as missing. Remove it, or use one that AWS knows for this issuer: ${joinNames(known)}.`;
+}
 
 /** Lists the roles' current and former names. */
 function listRoleNames(roles: Readonly<Record<string, { formerNames: string[] }>>): string[] {

@@ -1,6 +1,5 @@
 /** Reads the arguments that decide whom the roles trust, any part of which may be unknown. */
 import { isObject } from "../../shared/arguments/type-guards";
-import { toClaimName } from "./claims";
 import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
 import { buildOidcTrust, buildSamlTrust, type SamlConditions, type TrustConditions } from "./policies";
@@ -53,10 +52,7 @@ export function readKnownConditions(role: Partly<FederatedRoleArgs> = {}): Trust
         const claims = ifKnown(role, key);
         if (isObject(claims))
             conditions[key] = Object.fromEntries(
-                Object.keys(claims).map((claim) => [
-                    toClaimName(claim),
-                    listKnownTexts(ifKnown(claims, claim)),
-                ]),
+                Object.keys(claims).map((claim) => [claim, listKnownTexts(ifKnown(claims, claim))]),
             );
     }
     return conditions;

@@ -140,6 +140,7 @@ describe("a person's key has leaked", function () {
             listFindings(
                 parseStateDetails(JSON.stringify(await stack.exportState()), "state"),
                 [],
+                () => [],
                 new Date(),
             );
         const oldShares = await readShares([0, 1, 2]);

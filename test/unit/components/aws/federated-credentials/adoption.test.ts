@@ -257,6 +257,25 @@ describe("an adopted role", () => {
         );
     });
 
+    test("is told of a condition that AWS cannot test, and loses nothing with it", async () => {
+        account.role.assumeRolePolicy = trust({
+            StringNotEquals: { [`${HOST}:event_name`]: "pull_request" },
+        });
+        const { printed, state } = await up(NONE, { adopt: true });
+        expect(printed).toMatch(
+            `AWS cannot test ${HOST}:event_name in the trust policy of the role "deploy"`,
+        );
+        expect(printed).not.toContain("differs");
+        expect((await up(state)).printed).toBe("");
+    });
+
+    test("that requires a claim which AWS cannot test admits nobody until `adopt` ends", async () => {
+        account.role.assumeRolePolicy = trust({
+            "ForAnyValue:StringLike": { [`${HOST}:event_name`]: "push" },
+        });
+        expect((await up(await adopt())).printed).toContain('"ci": 1 gains access');
+    });
+
     test("whose test of the subject has no argument is not said to admit every subject", async () => {
         const StringEqualsIgnoreCase = { [`${HOST}:sub`]: "shop:main" };
         account.role.assumeRolePolicy = trust({ StringLike: {}, StringEqualsIgnoreCase });
@@ -440,7 +459,6 @@ describe("claims", () => {
         [{}, onMain, /^Who .*ref main.*reduces access for shop:main/],
         [onMain, { claims: { ref: ["mian"] } }, /^This change would lock out everybody/],
         [onMain, { excludedClaims: { ref: ["ma*"] } }, /^This change would lock out everybody/],
-        [onMain, { claims: { [`${HOST}:ref`]: ["main"] } }, /^$/],
         [{ claims: { ref: ["*"] } }, {}, /^Who .* 1 gains access/],
         [
             { claims: { ref: many(20), actor: many(20) } },
@@ -471,7 +489,7 @@ test.each<[string, object, object]>([
     ["AWS would treat this claim as missing", { excludedClaims: { event_name: ["pull_request"] } }, {}],
     ["Use `subjects`", { claims: { sub: ["*"] } }, {}],
     ["List one or more patterns", { claims: { ref: [] } }, {}],
-    ["Combine the two lists", { claims: { ref: ["a"], [`${HOST}:ref`]: ["b"] } }, {}],
+    ["AWS would treat this claim as missing", { claims: { [`${HOST}:event_name`]: ["push"] } }, {}],
     ["no effect with `existingArn`", {}, { existingArn: ARN }],
     [`has the issuer https://${HOST}. Another issuer would replace it`, {}, { issuer: "https://gitlab.com" }],
     ["the provider of another issuer", {}, { ...SHARED, issuer: "https://gitlab.com" }],

@@ -190,8 +190,8 @@ describe("refused, all faults at once", () => {
     const guard = (...breakGlass: string[]): object => ({ saml, roles: { a: {} }, guard: { breakGlass } });
 
     test.each<[string, unknown, RegExp[]]>([
-        ["nothing", {}, [/^roles: It is missing. Add at least one/, /^saml: Set exactly one/]],
-        ["two providers and no role", { saml, oidc, roles: {} }, [/^saml: /, /^roles: /]],
+        ["nothing", {}, [/^roles: It is missing. Add each role/, /^saml: Set exactly one/]],
+        ["two providers", { saml, oidc, roles: {} }, [/^saml: /]],
         [
             "a guard without anybody to pass",
             { saml, roles: { a: {} }, guard: {} },

@@ -92,17 +92,58 @@ test("a subject is open unless it, a claim or the audience pins the owner", () =
     expect(PINNED.filter((each) => isOpen(...each))).toEqual([]);
 });
 
-test.each([
-    [{}, true],
-    [{ StringLike: { [`${HUB}:sub`]: "repo:*" } }, true],
-    [{ StringEqualsIgnoreCase: { [`${HUB}:sub`]: MAIN } }, false],
-    [{ StringNotEqualsIgnoreCase: { [`${HUB}:sub`]: MAIN } }, true],
-    [{ StringEquals: { [`${HUB}:repository_owner_id`]: "12" } }, false],
-])("an adopted role with the conditions %j is open: %s", (Condition, expected) => {
+function judge(...statements: [Effect: string, Condition: object][]): "nobody" | "owner" | "strangers" {
     const Principal = { Federated: `arn:aws:iam::123456789012:oidc-provider/${HUB}` };
-    const Statement = [{ Effect: "Allow", Principal, Action: "sts:AssumeRoleWithWebIdentity", Condition }];
+    const Action = "sts:AssumeRoleWithWebIdentity";
+    const Statement = statements.map(([Effect, Condition]) => ({ Effect, Principal, Action, Condition }));
     const ways = readRole("it", { assumeRolePolicy: JSON.stringify({ Statement }) }, { oidc: GITHUB });
-    expect(findOpenSubjects(describeGate("it", { oidc: GITHUB }, ways)) !== undefined).toBe(expected);
+    const gate = describeGate("it", { oidc: GITHUB }, ways);
+    if (gate.entries.length === 0) return "nobody";
+    return findOpenSubjects(gate) ? "strangers" : "owner";
+}
+
+const [OWNER_ID, ENTERPRISE] = [`${HUB}:repository_owner_id`, `${HUB}:enterprise_id`];
+
+test.each([
+    [{}, "strangers"],
+    [{ StringLike: { [`${HUB}:sub`]: "repo:*" } }, "strangers"],
+    [{ StringEqualsIgnoreCase: { [`${HUB}:sub`]: MAIN } }, "owner"],
+    [{ StringNotEqualsIgnoreCase: { [`${HUB}:sub`]: MAIN } }, "strangers"],
+    [{ StringEquals: { [OWNER_ID]: "12" } }, "owner"],
+    [{ "ForAllValues:StringEquals": { [OWNER_ID]: "12" } }, "owner"],
+    [{ StringEquals: { [ENTERPRISE]: "12" } }, "owner"],
+    [{ StringEqualsIfExists: { [ENTERPRISE]: "12" } }, "strangers"],
+    [{ "ForAllValues:StringEquals": { [ENTERPRISE]: "12" } }, "strangers"],
+    [{ "ForAllValues:StringEquals": { [ENTERPRISE]: "12" }, Null: { [ENTERPRISE]: "false" } }, "owner"],
+    [{ StringLikeIfExists: { "token.actions.github.com:sub": MAIN } }, "strangers"],
+    [{ Null: { [`${HUB}:sub`]: "true" } }, "nobody"],
+])("an adopted role with the conditions %j admits %s", (conditions, expected) => {
+    expect(judge(["Allow", conditions])).toBe(expected);
+});
+
+test.each([
+    ["StringEquals", "acme", "nobody", "strangers"],
+    ["StringNotLike", "acme", "strangers", "nobody"],
+    ["StringEqualsIfExists", "acme", "strangers", "nobody"],
+    ["StringNotEqualsIfExists", "acme", "strangers", "nobody"],
+    ["Null", "true", "strangers", "nobody"],
+    ["Null", "false", "nobody", "strangers"],
+    ["ForAllValues:StringEquals", "acme", "strangers", "nobody"],
+    ["ForAllValues:StringNotEquals", "acme", "strangers", "nobody"],
+    ["ForAnyValue:StringEquals", "acme", "nobody", "strangers"],
+    ["ForAnyValue:StringNotEquals", "acme", "nobody", "strangers"],
+    ["ForAnyValue:StringEqualsIfExists", "acme", "strangers", "strangers"],
+])("%s %s on a claim that AWS cannot test admits %s, and in a denial %s", (operator, value, ...expected) => {
+    const conditions = { [operator]: { [`${HUB}:repository_owner`]: value } };
+    expect([judge(["Allow", conditions]), judge(["Allow", {}], ["Deny", conditions])]).toEqual(expected);
+});
+
+test("a condition that 0.6.0 recorded as text pins the owner only if AWS can test it", () => {
+    const isOpenWith = (key: string): boolean => {
+        const role = { name: "it", restrictions: [`the condition ForAllValues:StringEquals ${key} 12`] };
+        return findOpenSubjects(describeGate("it", { oidc: GITHUB }, [role])) !== undefined;
+    };
+    expect([`${HUB}:repository_owner`, OWNER_ID].map(isOpenWith)).toEqual([true, false]);
 });
 
 /** Deploys the arguments, with the confirmation if they are refused. */

@@ -1,8 +1,8 @@
 /** What the end of `adopt` would remove from trust policies, as people and their tools spell them. */
 import { describe, expect, test } from "@jest/globals";
-import { findClaimProblem } from "../../../../../components/aws/federated-credentials/claims";
 import { compareRole } from "../../../../../components/aws/federated-credentials/differences";
 import { buildOidcTrust, buildSamlTrust } from "../../../../../components/aws/federated-credentials/policies";
+import { listClaims } from "../../../../../provider/aws/claims";
 
 const HOST = "token.actions.githubusercontent.com";
 const ARN = `arn:aws:iam::123456789012:oidc-provider/${HOST}`;
@@ -53,6 +53,12 @@ test.each<[string, unknown, object]>([
         {},
     ],
     ["a test that the subject is present", also({ Null: { [SUB]: false } }), {}],
+    ["a test that a claim is present", also({ Null: { [REF]: false } }), { claims: { ref: ["*"] } }],
+    [
+        "a set operator on a claim that must be present",
+        also({ "ForAllValues:StringLike": { [REF]: "x" }, Null: { [REF]: "false" } }),
+        { claims: { ref: ["x"] } },
+    ],
     ["an action that a token cannot use", allow(USUAL, { Action: [SIGN_IN, "sts:AssumeRole"] }), {}],
     [
         "a statement for each subject",
@@ -197,6 +203,19 @@ describe("the component's own policy", () => {
         const compare = (more: object) =>
             compareRole({ assumeRolePolicy }, { ...ROLE, ...common, ...more }, { samlName: "sso" }, {});
         expect(compare(pages)).toEqual([]);
+        const excluding = (key: string) => {
+            const text = JSON.stringify(assumeRolePolicy).replace(
+                '"Condition":{',
+                `$&"StringNotLike":{"${key}":"x"},`,
+            );
+            return compareRole(
+                { assumeRolePolicy: text },
+                { ...ROLE, ...common, ...pages },
+                { samlName: "sso" },
+                {},
+            );
+        };
+        expect([excluding("SAML:groups").length, excluding("SAML:mail").length]).toEqual([0, 1]);
         expect(Object.keys(Object.fromEntries(compare({ signInRegions: [] })))).toEqual([
             "saml.signInRegions",
             "saml.encryptedAssertions",
@@ -208,13 +227,11 @@ test.each([
     [HOST, "job_workflow_ref", true],
     [`${HOST}/corp`, "repository_id", true],
     [HOST, "event_name", false],
-    [HOST, `${HOST}:event_name`, true],
-    [HOST, "gitlab.com:project_id", false],
     ["gitlab.com", "project_id", true],
     ["gitlab.example.org", "project_id", false],
     ["gitlab.example.org", "email", true],
 ])("for %s, AWS can test %s: %s", (host, claim, isKnown) => {
-    expect(findClaimProblem(`https://${host}`, claim) === undefined).toBe(isKnown);
+    expect(listClaims(host).includes(claim)).toBe(isKnown);
 });
 
 test("the same issuer's provider in another account is another principal", () => {
