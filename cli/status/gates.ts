@@ -10,7 +10,7 @@ import {
     type Entry,
     type Gate,
 } from "../../provider/shared/access/gate";
-import { formatLimit, formatRight } from "../../provider/shared/access/rights";
+import { formatLimit, formatRight } from "../../provider/shared/access/statements/text";
 import { toRow } from "../../provider/shared/access/text";
 import { tryParseJson } from "../../provider/shared/json";
 import {

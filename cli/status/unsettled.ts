@@ -11,7 +11,8 @@ import {
     mergeGates,
 } from "../../provider/shared/access/attempt";
 import { formatHow, mapEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
-import { formatLimit, formatRight, subtractRights, type Right } from "../../provider/shared/access/rights";
+import { subtractRights, type Right } from "../../provider/shared/access/rights";
+import { formatLimit, formatRight } from "../../provider/shared/access/statements/text";
 import { canonicalJson } from "../../provider/shared/canonical-json";
 import { groupBy } from "../../provider/shared/group-by";
 import { NOT_KNOWN } from "./gates";

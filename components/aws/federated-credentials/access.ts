@@ -122,8 +122,10 @@ function listEntries(role: TrustingRole, provider: TrustedProvider): Entry[] {
         groups: [name],
         conditions: { role: { equals: name }, ...caller.conditions, ...conditions },
     });
-    if (!isOidc || isUnread)
-        return [toEntry(`role ${name}`, { conditions: {}, how: [[`role ${name}`, "role"]] })];
+    if (!isOidc || isUnread) {
+        const doubt: Phrase[] = isUnread ? [["by a trust policy that could not be read"]] : [];
+        return [toEntry(`role ${name}`, { conditions: {}, how: [[`role ${name}`, "role"], ...doubt] })];
+    }
     return listPatterns(role.subjects ?? ["*"], role.excludedClaims?.sub).map((subject) => {
         const who = readCondition(subject)?.replace(/^\?\*$/, "*") ?? "";
         const exceptions = listExceptions(subject).map((each): Phrase => [`except ${each}`, "subject"]);

@@ -2,7 +2,7 @@
 import { isRange, parseRange, rangesOverlap } from "../ranges";
 import { conditionsOverlap, createCoverageCheck, toCondition } from "./coverage";
 import { isFullyKnown, listValidEntries, type Condition, type Entry, type Gate } from "./gate";
-import { formatRight } from "./rights";
+import { formatRight } from "./statements/text";
 
 /** What a caller presents, by attribute: `{ address: "10.0.4.7" }`, or `{ subject: "ada", role: "admin" }`. */
 export type Caller = Readonly<Record<string, string>>;

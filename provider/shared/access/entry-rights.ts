@@ -1,16 +1,12 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
 import { canonicalJson } from "../canonical-json";
+import { groupBy } from "../group-by";
+import type { GateChange } from "./compare";
 import { createCoverageCheck, listOverlapping } from "./coverage";
 import { isHidden, readCondition, type Entry } from "./gate";
-import {
-    formatLimit,
-    formatRight,
-    identifyRole,
-    isStatement,
-    subtractRights,
-    type Right,
-    type Role,
-} from "./rights";
+import { identifyRole, isStatement, subtractRights, type Right, type Role } from "./rights";
+import { listSharedParts, subtractIncluded } from "./statements/difference";
+import { formatLimit, formatRight, formatStatement } from "./statements/text";
 
 /** Returns the entry as a caller who must still get in: one who has rights needs to keep some. */
 export function toCaller(entry: Entry): Entry {
@@ -48,7 +44,7 @@ export function findLostRights(entry: Entry, after: readonly Entry[]): RightsCha
     const [next] = listOverlapping(after, entry.conditions).sort((a, b) => readEnd(b) - readEnd(a));
     if (next === undefined) return undefined;
     return toChange(entry, next, "-", [
-        ...listLostRights(entry, next),
+        ...listKnownLosses(entry, next),
         ...(readEnd(next) < readEnd(entry) ? [`after ${String(next.notAfter)}`] : []),
     ]);
 }
@@ -66,6 +62,41 @@ export function findGainedRights(
         if (listOverlapping(before, next.conditions).some(givesAsMuch)) return [];
         return toChange(entry, next, "+", listGainedRights(entry, next)) ?? [];
     });
+}
+
+/** Finds how the rights differ in the roles that callers join or leave. All the rights of a new role are a gain. */
+export function findRoleChanges({ before, after, gained, lost }: GateChange): RightsChange[] {
+    const createSearch = (entries: readonly Entry[]) => {
+        const byRole = groupBy(
+            entries.filter(({ role }) => role?.rights !== undefined),
+            nameRole,
+        );
+        return (entry: Entry): Entry | undefined => {
+            const same = byRole.get(nameRole(entry));
+            return same?.find((each) => !isHidden(each)) ?? same?.[0];
+        };
+    };
+    const [findLast, findNext] = [createSearch(before), createSearch(after)];
+    return [
+        ...lost.flatMap((entry) => {
+            const next = findNext(entry);
+            // The row of a caller who is left without any right lists those that go.
+            if (next === undefined || next.role?.rights?.length === 0) return [];
+            return toChange(entry, next, "-", listKnownLosses(entry, next)) ?? [];
+        }),
+        ...gained.flatMap((entry) => {
+            if (entry.role?.rights === undefined) return [];
+            const last = findLast(entry);
+            const { gains, addedLimits } = compareRoles(last?.role, entry.role);
+            return toChange(entry, last ?? entry, "+", [...gains, ...(last ? [] : addedLimits)]) ?? [];
+        }),
+    ];
+}
+
+/** Rights belong to a role, so their change is shown once, and not for each of its subjects. */
+export function nameRole({ who, conditions }: Entry): string {
+    const role = readCondition(conditions.role);
+    return role === undefined ? who : `role ${role}`;
 }
 
 /** Whoever has all rights loses none with another policy. But the account's own policies may also deny. */
@@ -97,6 +128,12 @@ export function listLostRights(entry: Entry, next: Entry): readonly string[] {
     return [...(next.hasAllRights === true ? [] : lostRights), ...addedLimits];
 }
 
+/** A policy that is not known yet may still have the rights that seem to go. */
+function listKnownLosses(entry: Entry, next: Entry): readonly string[] {
+    const isUnknown = next.role?.rights?.some((right) => "name" in right && right.unknown !== undefined);
+    return isUnknown === true ? compareRoles(entry.role, next.role).addedLimits : listLostRights(entry, next);
+}
+
 function listGainedRights(entry: Entry, next: Entry): readonly string[] {
     const isLonger = readEnd(next) > readEnd(entry);
     return [
@@ -113,51 +150,98 @@ type RoleChange = Readonly<
 
 const AWS_POLICY = /^arn:[\w-]+:iam::aws:policy\//;
 const NO_ROLE: Role = {};
-const changes = new WeakMap<Role, Map<Role, RoleChange>>();
+const changes = new WeakMap<Role, WeakMap<Role, RoleChange>>();
 
 /** Compares two roles once, however many entries have them. */
 export function compareRoles(before = NO_ROLE, after = NO_ROLE): RoleChange {
-    const known = changes.get(before) ?? new Map<Role, RoleChange>();
-    if (before !== NO_ROLE) changes.set(before, known);
+    const known = changes.get(before) ?? new WeakMap<Role, RoleChange>();
+    changes.set(before, known);
     const change = known.get(after) ?? describeChange(before, after);
     known.set(after, change);
     return change;
 }
 
+/** Some rights or limits, and those of them that may be printed. Without that list, nothing is secret. */
+type Side = readonly [all: readonly Right[] | undefined, nonSecret: readonly Right[] | undefined];
+
 function describeChange(before: Role, after: Role): RoleChange {
-    const gained = subtractRights(after.rights, [...(before.rights ?? []), ...(before.otherRights ?? [])]);
-    const lost = subtractRights(before.rights, after.rights, "implied");
-    // No row shows the loss of a right that a wider one includes, so the gain names the conditions that go.
-    const widened = subtractRights(subtractRights(before.rights, after.rights), lost).filter(
-        (right) => isStatement(right) && right.proviso !== undefined,
-    );
-    const formatRights = (rights: readonly Right[], { nonSecret }: Role): string[] =>
-        hideSecrets(rights, nonSecret?.rights).map((right) => formatRight(right));
-    const formatOwnLimits = ({ limits, nonSecret }: Role, other: Role): string[] =>
-        hideSecrets(subtractRights(limits, other.limits), nonSecret?.limits).map(
-            (limit) => `limited by ${formatLimit(limit)}`,
-        );
-    const policies = lost.filter((right) => "name" in right && !AWS_POLICY.test(right.name));
+    const findBoundary = (limits: readonly Right[] = []) =>
+        limits.flatMap((limit) => ("name" in limit && limit.allows ? [limit.allows] : []))[0];
+    const hasBoundaries = [before, after].every(({ limits }) => findBoundary(limits));
+    const rights = (role: Role): Side => [role.rights, role.nonSecret?.rights];
+    const limits = (role: Role): Side => [
+        role.limits?.filter((limit) => !(hasBoundaries && findBoundary([limit]))),
+        role.nonSecret?.limits,
+    ];
+    const boundary = (role: Role): Side => [
+        hasBoundaries ? findBoundary(role.limits) : [],
+        role.nonSecret && (findBoundary(role.nonSecret.limits) ?? []),
+    ];
+    const limitedBy = (limit: Right): string => `limited by ${formatLimit(limit)}`;
+    const lost = findDifference(rights(before), rights(after));
+    const held = [...(before.rights ?? []), ...(before.otherRights ?? [])];
     return {
-        lostRights: formatRights(lost, before),
-        lostPolicies: hideSecrets(policies, before.nonSecret?.rights).flatMap((right) =>
-            "name" in right ? right.name : [],
+        lostRights: formatDifference(lost, "goes"),
+        lostPolicies: lost.parts.flatMap((right) =>
+            "name" in right && !AWS_POLICY.test(right.name) ? right.name : [],
         ),
-        addedLimits: formatOwnLimits(after, before),
-        gains: [
-            ...formatRights(gained, after),
-            ...formatRights(gained.length === 0 ? [] : widened, before).map(
-                (text) => `no longer only ${text}`,
+        addedLimits: [
+            ...formatDifference(findDifference(limits(after), limits(before)), "comes", limitedBy),
+            ...formatDifference(findDifference(boundary(before), boundary(after)), "goes").map(
+                (text) => `its boundary no longer allows ${text}`,
             ),
-            ...formatOwnLimits(before, after).map((text) => `no longer ${text}`),
+        ],
+        gains: [
+            ...formatDifference(findDifference(rights(after), [held, before.nonSecret?.rights]), "comes"),
+            ...formatDifference(
+                findDifference(limits(before), limits(after)),
+                "goes",
+                (limit) => `no longer ${limitedBy(limit)}`,
+            ),
+            ...formatDifference(findDifference(boundary(after), boundary(before)), "comes").map(
+                (text) => `its boundary also allows ${text}`,
+            ),
         ],
     };
 }
 
-/** Replaces all that `nonSecret` lacks with one "[secret]". Without that list, nothing is secret. */
-function hideSecrets(rights: readonly Right[], nonSecret: readonly Right[] | undefined): readonly Right[] {
-    const secret = nonSecret === undefined ? [] : subtractRights(rights, nonSecret);
-    return secret.length === 0 ? rights : [...subtractRights(rights, secret), { name: "[secret]" }];
+interface Difference {
+    /** What only one side has. All that is secret is one "[secret]". */
+    readonly parts: readonly Right[];
+    /** What the other side has, and may be printed. */
+    readonly others: readonly Right[];
+}
+
+function findDifference(own: Side, other: Side): Difference {
+    const listSecrets = ([all, nonSecret]: Side): Right[] =>
+        nonSecret ? subtractRights(all, nonSecret) : [];
+    const listPrintable = (side: Side): Right[] => subtractRights(side[0], listSecrets(side));
+    const hasSecret = subtractIncluded(listSecrets(own), other[0]).length > 0;
+    const parts = [
+        ...subtractIncluded(listPrintable(own), other[0]),
+        ...(hasSecret ? [{ name: "[secret]" }] : []),
+    ];
+    return { parts, others: parts.length === 0 ? [] : listPrintable(other) };
+}
+
+/**
+ * Returns one text for all that has only a name, and one for each statement. A statement that goes says what is left of
+ * it, and one that comes names the conditions that it had, since no other row shows either.
+ */
+function formatDifference(
+    { parts, others }: Difference,
+    change: "comes" | "goes",
+    format: (right: Right) => string = formatRight,
+): string[] {
+    const names = parts.filter((right) => !isStatement(right)).map((right) => format(right));
+    const statements = parts.filter(isStatement).map((statement) => {
+        const shared = listSharedParts(statement, others)
+            .filter(({ proviso }) => change === "goes" || proviso !== undefined)
+            .map((part) => formatStatement(part, statement));
+        const words = change === "goes" ? "except" : "no longer only";
+        return format(statement) + (shared.length === 0 ? "" : `, ${words} ${shared.join("; ")}`);
+    });
+    return [...(names.length === 0 ? [] : [names.join(", ")]), ...statements];
 }
 
 function toChange(

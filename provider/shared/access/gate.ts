@@ -66,7 +66,7 @@ export const gateSchema = z.object({
     protectBy: z.array(z.string()).optional(),
     /** The arguments whose values are not known yet, or secret. The entries that depend on them are missing. */
     unknown: z.array(z.string()).optional(),
-    /** What Portcullis cannot check, such as "who is in the identity provider's groups". */
+    /** What Portcullis cannot check, such as "who is in the identity provider's groups". `status` lists it. */
     unchecked: z.array(z.string()).optional(),
     /** The objects whose settings the component has left as they were, such as a role with `adopt`. */
     unmanaged: z.array(z.string()).optional(),

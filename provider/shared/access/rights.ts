@@ -4,7 +4,7 @@ import { z } from "zod";
 import { canonicalJson } from "../canonical-json";
 import { groupBy, sortBy, sortDistinct } from "../group-by";
 import { normalizeLists } from "../iam-policy";
-import { matchesAny } from "./patterns";
+import { parseClauses, valuesSchema, type Clause } from "./statements/conditions";
 
 /** A statement of an IAM policy: each of the actions on each of the resources. */
 const statementSchema = z.object({
@@ -72,7 +72,7 @@ export function normalizeRights(rights: readonly Right[]): Right[] {
 }
 
 /** Groups actions by the statements that they match. */
-function splitActions(
+export function splitActions(
     actions: readonly string[],
     statements: readonly Statement[],
     createTest: (statement: Statement) => (action: string) => boolean,
@@ -87,27 +87,13 @@ function splitActions(
     }));
 }
 
-/**
- * Returns the parts of `rights` that `others` does not have.
- * @param match "implied" also leaves out what a wider pattern includes, or a statement without a condition
- */
-export function subtractRights(
-    rights: readonly Right[] = [],
-    others: readonly Right[] = [],
-    match: "same" | "implied" = "same",
-): Right[] {
+/** Returns the parts of `rights` that `others` does not have as they are written. */
+export function subtractRights(rights: readonly Right[] = [], others: readonly Right[] = []): Right[] {
     const known = new Set(others.map(identifyRight));
-    const createTest = (patterns: readonly string[]): ((item: string) => boolean) => {
-        const [exact, wide] = [
-            new Set(patterns),
-            patterns.filter((each) => match === "implied" && /[*?]/.test(each)),
-        ];
-        return (item) => exact.has(item) || matchesAny(wide, item);
-    };
     // IAM ignores the case of actions.
     const testActions = ({ actions }: Statement) => {
-        const test = createTest(actions.map((action) => action.toLowerCase()));
-        return (action: string) => test(action.toLowerCase());
+        const own = new Set(actions.map((action) => action.toLowerCase()));
+        return (action: string) => own.has(action.toLowerCase());
     };
     const rest = rights.flatMap((right): Right[] => {
         if (known.has(identifyRight(right))) return [];
@@ -117,12 +103,11 @@ export function subtractRights(
             .filter(
                 (other) =>
                     other.proviso?.digest === right.proviso?.digest ||
-                    identifyProviso(other) === identifyProviso(right) ||
-                    (match === "implied" && !other.proviso),
+                    identifyProviso(other) === identifyProviso(right),
             );
         return splitActions(right.actions, candidates, testActions).flatMap(({ actions, matches }) => {
-            const isCovered = createTest(matches.flatMap(({ resources }) => resources));
-            const resources = right.resources.filter((resource) => !isCovered(resource));
+            const covered = new Set(matches.flatMap(({ resources }) => resources));
+            const resources = right.resources.filter((resource) => !covered.has(resource));
             return resources.length === 0 ? [] : { ...right, actions: [...actions], resources };
         });
     });
@@ -147,10 +132,37 @@ export function hasOnlyDigest({ proviso }: Statement): boolean {
 }
 
 /** IAM ignores the order of a condition's values, and takes a single value as a list of one. The digest does neither. */
-function identifyProviso(statement: Statement): string {
+export function identifyProviso(statement: Statement): string {
     const { proviso } = statement;
     if (proviso === undefined) return "";
     return hasOnlyDigest(statement) ? proviso.digest : canonicalJson(normalizeLists(proviso.parts));
+}
+
+/** The further parts of a statement, as far as they can be compared. */
+export interface Proviso {
+    readonly clauses: readonly Clause[];
+    /** Its `NotAction` and `NotResource`. */
+    readonly excluded: Readonly<Record<"actions" | "resources", readonly string[]>>;
+    /** The parts that have another form, or of which only a digest is known. */
+    readonly unread: Readonly<Record<string, unknown>>;
+}
+
+const NO_PARTS = {};
+const provisos = new WeakMap<object, Proviso>();
+
+export function readProviso({ proviso }: Statement): Proviso {
+    const parts: Readonly<Record<string, unknown>> = proviso?.parts ?? NO_PARTS;
+    const known = provisos.get(parts);
+    if (known !== undefined) return known;
+    const { Condition, NotAction = [], NotResource = [], ...unread } = parts;
+    const clauses = parseClauses(Condition);
+    const [actions, resources] = [NotAction, NotResource].map((list) => valuesSchema.safeParse(list).data);
+    const read =
+        clauses && actions && resources
+            ? { clauses, excluded: { actions, resources }, unread }
+            : { clauses: [], excluded: { actions: [], resources: [] }, unread: parts };
+    provisos.set(parts, read);
+    return read;
 }
 
 const digests = new WeakMap<Role, string>();
@@ -186,20 +198,4 @@ export function isAboutEverything({ actions, resources, proviso }: Statement, ev
         resources.includes("*") &&
         actions.some((action) => everyAction.includes(action))
     );
-}
-
-/** @param unknownText stands for a value that is not known */
-export function formatRight(right: Right, unknownText = "an output"): string {
-    if ("name" in right && right.allows)
-        return `${right.name} that allows ${right.allows.map((each) => formatRight(each)).join("; ") || "nothing"}`;
-    if ("name" in right) return right.unknown === undefined ? right.name : `${right.name} (${unknownText})`;
-    const { actions, resources, proviso } = right;
-    const parts = Object.entries(proviso?.parts ?? {}).map(
-        ([key, value]) => `${key} ${value === null ? String(proviso?.digest) : canonicalJson(value)}`,
-    );
-    return `${actions.join(" and ")} on ${resources.join(" and ")}${parts.length === 0 ? "" : ` with ${parts.join(" and ")}`}`;
-}
-
-export function formatLimit(limit: Right, unknownText?: string): string {
-    return `${isStatement(limit) ? "a denial of " : ""}${formatRight(limit, unknownText)}`;
 }

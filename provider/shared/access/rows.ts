@@ -1,10 +1,11 @@
 /** Lists the differences between two versions of a gate as rows, each with the values that differ. */
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "../group-by";
+import { groupBy, sortDistinct } from "../group-by";
+import { joinNames } from "../text/join-names";
 import { toAnyOf } from "./alternatives";
 import { excludeEqual, type GateChange } from "./compare";
 import { conditionsOverlap, createCoverageCheck, listOverlapping, splitEntries } from "./coverage";
-import { compareRoles } from "./entry-rights";
+import { compareRoles, nameRole } from "./entry-rights";
 import {
     APPLIES,
     formatHow,
@@ -12,6 +13,7 @@ import {
     isHidden,
     listAlternatives,
     listExceptions,
+    listValues,
     listWords,
     readCondition,
     type Entry,
@@ -49,19 +51,26 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
     ): Row[] => {
         const findCounterpart = createCounterpartSearch(entries.length === 0 ? [] : others);
         const [own, opposite] = sign === "-" ? [callersBefore, callersAfter] : [callersAfter, callersBefore];
-        return entries.map((entry) =>
-            toRow(sign, entry, entry.who, [
+        const described = entries.map((entry) => ({
+            entry,
+            details: [
                 ...describeEntry(entry, findCounterpart(entry), common, listWholeLists(entry, own, opposite)),
                 ...(listNotes?.(entry) ?? []),
-            ]),
-        );
+            ],
+        }));
+        return mergePolicies(described).map(({ entry, details }) => toRow(sign, entry, entry.who, details));
     };
-    const toRightsRows = (wanted: Row["sign"]): Row[] =>
-        rights
-            .filter(({ sign }) => sign === wanted)
-            .map(({ sign, entry, details }) =>
-                toRow(sign, entry, nameRole(entry), details.map(shortenRight)),
+    const toRightsRows = (wanted: Row["sign"]): Row[] => {
+        const own = rights.filter(({ sign }) => sign === wanted);
+        const byRole = groupBy(own, ({ entry }) => nameRole(entry));
+        return [...byRole].flatMap(([role, changes]) => {
+            const count = new Set(changes.map(({ entry }) => entry.who)).size;
+            const who = count > 1 ? `${role} (${count} subjects)` : role;
+            return changes.flatMap(({ entry, details }) =>
+                details.map((text) => toRow(wanted, entry, who, [shortenRight(text)])),
             );
+        });
+    };
     const coverage = createCoverageCheck(after);
     const leftovers = excludeEqual(unsettled, [...before, ...after])
         .flatMap((entry) => splitEntries([entry], after))
@@ -75,6 +84,32 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
         ...toRows("+", gained, [...removed, ...before], (entry) => listWidened(entry, removed)),
         ...toRightsRows("+"),
     ];
+}
+
+interface DescribedEntry {
+    readonly entry: Entry;
+    readonly details: readonly string[];
+}
+
+/** Vault's gates have an entry for each policy of a caller. Those that would print the same otherwise are one row. */
+function mergePolicies(described: readonly DescribedEntry[]): readonly DescribedEntry[] {
+    const findPhrase = ({ how }: Entry): string | undefined =>
+        how.find(([, ...about]) => about.includes("policy"))?.[0];
+    const groups = groupBy(described, (each) => {
+        const { entry, details } = each;
+        const position = isHidden(entry) ? -1 : details.indexOf(findPhrase(entry) ?? "");
+        return position < 0 ? each : JSON.stringify([identifyCaller(entry), details.with(position, "")]);
+    });
+    return [...groups.values()].flatMap((same) => {
+        const policies = sortDistinct(same.flatMap(({ entry }) => listValues(entry.conditions.policy)));
+        if (policies.length < 2) return same;
+        return same.slice(0, 1).map(({ entry, details }) => ({
+            entry,
+            details: details.map((text) =>
+                text === findPhrase(entry) ? `with the policies ${joinNames(policies)}` : text,
+            ),
+        }));
+    });
 }
 
 function toRow(sign: Row["sign"], entry: Entry, who: string, details: readonly string[]): Row {
@@ -171,7 +206,8 @@ function describeEntry(
         ...words,
         ...values,
         ...admitted,
-        ...(hasSameRights ? [] : describeRights(entry)),
+        // A role's rights have rows of their own.
+        ...(isStripped || (!hasSameRights && entry.role?.rights === undefined) ? describeRights(entry) : []),
         ...(isStripped
             ? [
                   counterpart.role?.limits === undefined
@@ -217,14 +253,8 @@ function describeRights({ role }: Entry): readonly string[] {
     return [...gains, ...addedLimits].map(shortenRight);
 }
 
-/** Rights belong to a role, so their change is shown once, and not for each of its subjects. */
-function nameRole({ who, conditions }: Entry): string {
-    const role = readCondition(conditions.role);
-    return role === undefined ? who : `role ${role}`;
-}
-
 function shortenRight(right: string): string {
-    return right.replace(/arn:[\w-]+:iam::aws:policy\//, "");
+    return right.replaceAll(/(?<=^|, |by |boundary |whatever )arn:[\w-]+:iam::aws:policy\//g, "");
 }
 
 function shortenDigests(value: string): string {

@@ -1,7 +1,8 @@
 /** Describes who gains and who loses access at a gate, and names its entries in messages. */
-import { joinNames, joinNamesTruncated } from "../text/join-names";
+import { joinNamesTruncated } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import type { GateChange } from "./compare";
+import { findRoleChanges } from "./entry-rights";
 import { formatHow, isHidden, listUnknown, type Entry } from "./gate";
 import type { AccessResult } from "./result";
 import { identifyCaller, listRows } from "./rows";
@@ -11,18 +12,16 @@ import { nameArgument } from "../text/naming";
 /** @param unsettled the entries that an unfinished deployment may have left */
 export function describeGateChange(change: GateChange, unsettled: readonly Entry[] = []): AccessResult {
     const { gate, before, after } = change;
-    const { title, unchecked = [] } = gate;
-    const [rows, unknown] = [listRows(change, unsettled), listUnknown(gate)];
+    const { title } = gate;
+    const rights = [...change.rights, ...findRoleChanges(change)];
+    const [rows, unknown] = [listRows({ ...change, rights }, unsettled), listUnknown(gate)];
     if (unknown.length + rows.length === 0) return { title };
     const changed = new Set(rows.flatMap(({ caller, isRemainder }) => (isRemainder === true ? [] : caller)));
     const unchanged = new Set(before.map(identifyCaller).filter((caller) => !changed.has(caller))).size;
     const valid = new Set(after);
     const invalid = gate.entries.filter((entry) => !valid.has(entry));
-    const notes = [
-        ...(invalid.length === 0 ? [] : [`Credentials that are not valid today: ${formatNames(invalid)}.`]),
-        ...(unchecked.length === 0 ? [] : [`Portcullis cannot check ${joinNames(unchecked)}.`]),
-    ];
-    return { title, rows, unchanged, unknown, notes: notes.flatMap(formatParagraph) };
+    const note = `Credentials that are not valid today: ${formatNames(invalid)}.`;
+    return { title, rows, unchanged, unknown, notes: invalid.length === 0 ? [] : formatParagraph(note) };
 }
 
 /**

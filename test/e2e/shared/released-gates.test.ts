@@ -56,7 +56,7 @@ function assertUnchanged(run: RunResult): void {
     assert.deepEqual(changed, [], run.stdout);
     assert.doesNotMatch(
         run.diagnostics.map(({ message }) => message).join("\n"),
-        /Who gets in|Portcullis cannot check|did not finish/i,
+        /Who gets in|did not finish/i,
     );
 }
 

@@ -55,10 +55,7 @@ describe("a gate that 0.3.0 has deployed", function () {
                     /would lock out/,
                 );
             const { messages, warnings } = await stack.preview(declare(loadCurrent));
-            assert.doesNotMatch(
-                [...messages, ...warnings].join("\n"),
-                /Who gets in|Portcullis cannot check|did not finish/i,
-            );
+            assert.doesNotMatch([...messages, ...warnings].join("\n"), /Who gets in|did not finish/i);
             await stack.update(declare(loadCurrent));
             assert.deepEqual((await stack.preview(declare(loadCurrent))).changes, []);
         });

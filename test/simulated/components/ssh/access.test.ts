@@ -135,7 +135,7 @@ const CERTIFICATE_CHANGES: readonly Row<SshCertificatesArgs>[] = [
         "a caller is removed",
         { callers: { ci: "ci-role" } },
         "passes",
-        /- oncall: as the IAM role oncall-role Portcullis cannot check who can assume/,
+        /- oncall: as the IAM role oncall-role$/,
     ],
     ["a principal is removed", { principals: ["ec2-user"] }, "passes", /- deploy: by/],
     [
@@ -145,12 +145,7 @@ const CERTIFICATE_CHANGES: readonly Row<SshCertificatesArgs>[] = [
         /- ec2-user, deploy: .*reduces access for ec2-user and deploy/,
     ],
     ["a command is forced", { command: "/bin/backup" }, "passes", /2 lose access - .*\+ .*for one command/],
-    [
-        "a caller is added",
-        { callers: { ...ROLES, web: "web" } },
-        "passes",
-        /\+ web: as the IAM role web Portcullis cannot/,
-    ],
+    ["a caller is added", { callers: { ...ROLES, web: "web" } }, "passes", /\+ web: as the IAM role web$/],
     [
         "the network is dropped",
         { sourceAddresses: [] },
@@ -217,7 +212,7 @@ describe("SshCertificates with Vault", () => {
                 "an authority is added",
                 { authorities: ["2026", "2027"] },
                 "passes",
-                /Portcullis cannot check .*to whom Vault's policies give certificates/,
+                /\+ ec2-user, deploy: by the authority 2027$/,
             ],
             [
                 "the authority moves",
@@ -281,7 +276,7 @@ describe("SshKeyRotation", () => {
             "a host name is excluded",
             { keyOptions: 'from="!*.example.org,10.0.0.0/16"' },
             "passes",
-            /1 loses access.*which addresses the patterns/,
+            /1 loses access.*except \*\.example\.org/,
         ],
         ["a reader is removed", { readers: { ci: "ci-role" } }, "passes", /- oncall: /],
         [

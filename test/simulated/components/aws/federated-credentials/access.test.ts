@@ -265,9 +265,7 @@ test("long lists of one role are not multiplied, and each of their values is com
     const record = [...state.values()].find(({ name }) => name === "sso-access");
     expect(readAccess(record?.outputs).gates[0]?.entries).toHaveLength(names.length + 1);
     const { printed } = await deploy(state, withSessions(names.slice(1)));
-    expect(printed.replaceAll(" - ", " ")).toMatch(
-        /user9: as role admin, session name user0 Portcullis cannot check whether the issuer has these subjects and clients\./,
-    );
+    expect(printed.replaceAll(" - ", " ")).toMatch(/user9: as role admin, session name user0\b/);
 });
 
 test("the lists that release 0.6.0 left out of a record are read from the trust policy", async () => {
@@ -292,7 +290,7 @@ test("the lists that release 0.6.0 left out of a record are read from the trust 
         }),
     );
     expect((await deploy(state, withSessions(names))).printed).toBe("");
-    expect((await deploy(state, withSessions(names.slice(1)))).printed).toContain("session name user0 ");
+    expect((await deploy(state, withSessions(names.slice(1)))).printed).toMatch(/session name user0\b/);
 });
 
 test("the steps that `status` prints after a signing certificate has expired lead to the new key", async () => {

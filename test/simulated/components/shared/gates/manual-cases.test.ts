@@ -15,11 +15,8 @@ const UNDECIDABLE: Readonly<Record<string, string>> = {
     "Keep only the usual MFA value, which this Keycloak never sends": "mfa amr=otp",
     "Deactivate an access key that looks unused, and is the pipeline's only one": "- key ",
 };
-/** Only evaluating the policies would show that these denials do no harm. */
-const WARNED = [
-    "Exempt a second region from the denial of other regions",
-    "Forbid the pipeline to take the account out of the organisation",
-];
+/** Only evaluating the policies would show that this denial does no harm. */
+const WARNED = ["Forbid the pipeline to take the account out of the organisation"];
 /** Without `inUse`, nothing shows that the holders have switched. */
 const UNCONFIRMED = ["Drop the previous authority after everyone has switched, merged with adding a client"];
 
@@ -32,7 +29,7 @@ test.each(toCases(LOCKOUTS))(
         const { verdict, text } = await tryPullRequest(...programs);
         expect(verdict === "passed").toBe(title in UNDECIDABLE);
         expect(text).toContain(
-            UNDECIDABLE[title] ?? (verdict === "refused" ? "would lock out" : "Portcullis cannot check"),
+            UNDECIDABLE[title] ?? (verdict === "refused" ? "would lock out" : "reduces access"),
         );
     },
     60_000,

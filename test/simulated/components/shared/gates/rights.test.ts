@@ -193,9 +193,8 @@ test("one typo among 25 roles takes three lines", async () => {
     };
     expect((await tryPullRequest(declareRoles("main"), declareRoles("mian"))).text.split("\n")).toEqual([
         'Who gets in at AWS sign-in "gate": 1 loses access, 1 gains, 24 unchanged',
-        "- repo:example/app7:ref:refs/heads/main: as role app7, ReadOnlyAccess",
-        "+ repo:example/app7:ref:refs/heads/mian: as role app7, ReadOnlyAccess",
-        "  Portcullis cannot check whether the issuer has these subjects and clients.",
+        "- repo:example/app7:ref:refs/heads/main: as role app7",
+        "+ repo:example/app7:ref:refs/heads/mian: as role app7",
     ]);
 }, 60_000);
 

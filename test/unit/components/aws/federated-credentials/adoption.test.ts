@@ -416,7 +416,9 @@ describe("a provider with another team's client ID and tag", () => {
     test("is only read with `existingArn`, and compared if it is adopted later", async () => {
         const { state, reads, printed } = await up(NONE, {}, SHARED);
         expect(reads).toContain("ci-provider");
-        expect(printed).toMatch(/1 gains access \+ shop:\*: .*client sts, AdministratorAccess Portcullis/);
+        expect(printed).toMatch(
+            /1 gains access \+ shop:\*: .*client sts \+ role deploy: AdministratorAccess$/,
+        );
         expect((await up(state)).refusal).toContain("the client ID theirs");
         expect((await up(state, {}, { ...SHARED, clientIds: ["sts", "new"] })).printed).toContain(
             "lacks the client ID new",

@@ -55,12 +55,7 @@ const administrators = (...others: object[]) => ({
 test.each<[string, Kind, Changes, Changes]>([
     ["environment (any), no longer only environment prod", AWS, PROD, {}],
     ["environment *, no longer only environment prod", AWS, PROD, role({ claims: { environment: ["*"] } })],
-    [
-        "AdministratorAccess, no longer only environment prod",
-        AWS,
-        PROD,
-        role({ subjects: ["repo:example/*"] }),
-    ],
+    ["as role deploy, no longer only environment prod", AWS, PROD, role({ subjects: ["repo:example/*"] })],
     ["including bot", AWS, role({ excludedClaims: { actor: ["bot"] } }), {}],
     [
         "no longer only with the claim actor",
@@ -86,14 +81,13 @@ test.each<[string, Kind, Changes, Changes]>([
         {},
     ],
     ["no longer limited by a denial of iam:* on *", AWS, policy(READ, DENY), policy(READ)],
-    ["no longer only s3:GetObject on * with Condition", AWS, policy({ ...READ, ...OFFICE }), policy(READ)],
-    [`with Condition ${JSON.stringify(OFFICE.Condition)}`, AWS, policy({ ...READ, ...OFFICE }), policy(READ)],
     [
-        '+ role deploy: * on * with NotAction ["iam:*"] ',
+        "on *, no longer only if aws:SourceIp IpAddress 192.0.2.0/24",
         AWS,
-        allowAllBut("iam:*", "kms:*"),
-        allowAllBut("iam:*"),
+        policy({ ...READ, ...OFFICE }),
+        policy(READ),
     ],
+    ["+ role deploy: kms:* on *", AWS, allowAllBut("iam:*", "kms:*"), allowAllBut("iam:*")],
     [
         "MFA not checked, no longer only with MFA",
         "VaultAccess",

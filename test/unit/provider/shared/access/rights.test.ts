@@ -8,13 +8,14 @@ import {
 import { compareRoles } from "../../../../../provider/shared/access/entry-rights";
 import { matchesAny } from "../../../../../provider/shared/access/patterns";
 import {
-    formatRight,
     identifyRole,
     isStatement,
     normalizeRights,
     subtractRights,
     type Right,
 } from "../../../../../provider/shared/access/rights";
+import { subtractIncluded } from "../../../../../provider/shared/access/statements/difference";
+import { formatRight } from "../../../../../provider/shared/access/statements/text";
 import { storedGateSchema, toStoredGate } from "../../../../../provider/shared/access/stored/gates";
 
 const pick = (...items: string[]) => fc.subarray(items, { minLength: 1 });
@@ -73,7 +74,7 @@ test("the difference has exactly the pairs that the other side lacks, or does no
             expect(toSet(listPairs(subtractRights(rights, others)))).toEqual(
                 toSet(own.filter((pair) => !toSet(known).has(String(pair)))),
             );
-            expect(toSet(listPairs(subtractRights(rights, others, "implied")))).toEqual(
+            expect(toSet(listPairs(subtractIncluded(rights, others)))).toEqual(
                 toSet(own.filter((pair) => !isImplied(pair))),
             );
         }),
@@ -89,16 +90,23 @@ const toRole = (...Statement: object[]) =>
     }).role;
 const GET = { Action: ["s3:Get", "s3:List"] };
 const TEXT = "s3:Get and s3:List on a and b";
-const LIMITED = `${TEXT} with Condition ${JSON.stringify(Condition)}`;
+const IF = "if aws:SecureTransport Bool true";
+const LIMITED = `${TEXT} ${IF}`;
 
 test.each<[string, object[], object[], string[], string[]]>([
-    ["a new condition is one loss and one gain", [GET], [{ ...GET, Condition }], [TEXT], [LIMITED]],
+    [
+        "a new condition is a loss that says what is left",
+        [GET],
+        [{ ...GET, Condition }],
+        [`${TEXT}, except ${IF}`],
+        [],
+    ],
     [
         "a dropped condition is a gain that names it",
         [{ ...GET, Condition }],
         [GET],
         [],
-        [TEXT, `no longer only ${LIMITED}`],
+        [`${TEXT}, no longer only ${IF}`],
     ],
     ["a wider action names no condition", [GET], [{ Action: "s3:*" }], [], ["s3:* on a and b"]],
     [
@@ -165,7 +173,7 @@ test("a condition that 0.6.0 recorded as a digest is spelt out from the deployed
         const [gate] = addDeployedRights([storedGateSchema.parse({ ...GATE, entries })], [child]);
         return gate?.entries[0]?.role?.rights?.map((right) => formatRight(right));
     };
-    expect(read([])).toEqual([`s3:Get on a with Condition ${JSON.stringify(Condition)}`]);
+    expect(read([])).toEqual([`s3:Get on a ${IF}`]);
     expect(read(["policy"])).toEqual([`s3:Get on a with Condition ${digest}`]);
 });
 
