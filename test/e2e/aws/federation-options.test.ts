@@ -33,14 +33,16 @@ describe("FederatedCredentials under Pulumi's options", function () {
     const open = awsStacks();
     let caller: string;
     let isCreationDenied: boolean;
+    let providerLookup: "found" | "denied" | undefined;
     let environment: Record<string, string>;
     const aws = createServer((request, response) => {
         void json(request).then((body) => {
-            const { operation } = body as HookRequest;
+            const { operation, type, state } = body as HookRequest;
+            const lookup = /:get\w+Provider$/.test(type) ? providerLookup : undefined;
             const answer = operation === "call" ? { arn: `arn:aws:sts::123456789012:${caller}` } : {};
             response
-                .writeHead(isCreationDenied && operation === "create" ? 403 : 200)
-                .end(JSON.stringify(answer));
+                .writeHead((isCreationDenied && operation === "create") || lookup === "denied" ? 403 : 200)
+                .end(JSON.stringify(lookup === "found" ? state : answer));
         });
     });
 
@@ -50,7 +52,7 @@ describe("FederatedCredentials under Pulumi's options", function () {
         environment = { PORTCULLIS_AWS_HOOK: `http://127.0.0.1:${(aws.address() as AddressInfo).port}` };
     });
     beforeEach(() => {
-        [caller, isCreationDenied] = ["user/ada", false];
+        [caller, isCreationDenied, providerLookup] = ["user/ada", false, undefined];
     });
     after(() => void aws.close());
 
@@ -104,6 +106,19 @@ describe("FederatedCredentials under Pulumi's options", function () {
         caller = "assumed-role/plan/run";
         await stack.up({ program });
         assert.doesNotMatch(JSON.stringify(await stack.exportState()), /providers:aws::default|role\/old/);
+    });
+
+    it("finds the account's identity provider through a transform's provider, if the preview may read it", async () => {
+        const program = toProgram(() => {
+            transformResources();
+            new FederatedCredentials("ci", { oidc, roles: { plan } });
+        });
+        const stack = await open(program, { environment });
+        providerLookup = "found";
+        const { message } = await failureOf(stack.preview());
+        assert.match(message, /existingArn: "arn:aws:iam::\d+:oidc-provider\/ci.example.org"/);
+        providerLookup = "denied";
+        await stack.preview();
     });
 
     it("lets the previous program deploy after a first deployment has failed", async () => {

@@ -1,6 +1,7 @@
 /** Uses and adopts identity providers that others share, on the real engine with the real AWS provider. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
+import { errorResponse } from "../../../tools/services/aws/mock/calls";
 import { confirm, useAccount } from "../../support/aws/existing-account/account";
 import { withProvider } from "../../support/aws/existing-account/adoption";
 import {
@@ -18,6 +19,7 @@ import { callIam } from "../../support/aws/lives/account";
 import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { makeHolders } from "../../support/shared/holders";
 import { assertSays } from "../../support/shared/pages";
+import { failureOf } from "../../support/shared/secrets";
 
 const OTHER_CLIENT = "https://github.com/example";
 const ARN = toProviderArn(GITHUB);
@@ -33,6 +35,28 @@ describe("an identity provider that exists already", function () {
         await createProvider(account.aws, GITHUB, { "ClientIDList.member.2": OTHER_CLIENT, ...TEAM_TAG });
         return { stack: await account.openStack(), providers: await readProviders() };
     }
+
+    it("is found by a preview that may read it, with the line that uses it", async () => {
+        const { stack } = await createShared();
+        assertSays((await failureOf(stack.preview(readArgs()))).message, `existingArn: "${ARN}"`);
+        const allow = account.aws.use({
+            "iam:GetOpenIDConnectProvider": (call) => errorResponse(call, 403, "AccessDenied", "Not allowed."),
+        });
+        assert.deepEqual((await stack.preview(readArgs())).warnings, []);
+        allow();
+        await stack.up(using);
+        assertSays((await failureOf(stack.preview(readArgs()))).message, `existingArn: "${ARN}"`);
+    });
+
+    it("may belong to a stack without roles, which replaces it only by a confirmation", async () => {
+        const stack = await account.openStack();
+        const oidc = { issuer: `https://${GITHUB}`, clientIds: [AUDIENCE] };
+        assert.deepEqual((await stack.up({ oidc, roles: {} })).warnings, []);
+        await stack.assertNoDrift();
+        const moved = { oidc: { ...oidc, issuer: "https://gitlab.com" }, roles: {} };
+        await stack.up(confirm(moved, await stack.expectRefusal(moved)));
+        assert.deepEqual(Object.keys(await readProviders()), [toProviderArn("gitlab.com")]);
+    });
 
     it("is left alone by `existingArn`, also in `destroy`", async () => {
         const { stack, providers } = await createShared();
@@ -86,6 +110,8 @@ describe("an identity provider that exists already", function () {
         const roles = { developer: { managedPolicies: { powerUser: POWER_USER } } };
         const stack = await account.openStack();
         const saml = { name: "sso", metadata: metadataOf([alice]), adoptArn: arn };
+        const taken = await failureOf(stack.preview({ saml: { ...saml, adoptArn: undefined }, roles }));
+        assertSays(taken.message, `existingArn: "${arn}"`);
         assertSays(await stack.expectRefusal({ saml, roles }), "would remove", "signing key");
 
         const args = { saml: { existingArn: arn }, roles };

@@ -92,7 +92,7 @@ export class AccountStack {
 
     /** Previews and then updates, as `pulumi up` does. The text is the preview's, and the warnings are of both. */
     async up(program: Program): Promise<Said> {
-        const preview = toSaid(await this.run("preview", program));
+        const preview = await this.preview(program);
         const update = await this.upWithoutPreview(program);
         return { text: preview.text, warnings: [...preview.warnings, ...update.warnings] };
     }
@@ -109,6 +109,10 @@ export class AccountStack {
         assert.deepEqual(await readIam(this.aws), objects);
         assert.equal(findConfirmation(update.message), findConfirmation(preview.message), update.message);
         return preview.message;
+    }
+
+    async preview(program: Program): Promise<Said> {
+        return toSaid(await this.run("preview", program));
     }
 
     async assertSettled(program: Program): Promise<void> {
