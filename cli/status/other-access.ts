@@ -1,4 +1,5 @@
 /** Lists the ways in that no gate has, such as recovery shares and the seal key, from the stored resources' outputs. */
+import { dropConstantConditions } from "../../provider/aws/claims";
 import { hasEncrypted, type ExportedResource, type StateDetails } from "../../provider/engine/exported-state";
 import { filterByToken, findOwner, parseComponentUrn } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
@@ -74,7 +75,11 @@ export function listOtherAccess(
 
 /** Lists whom a policy allows something: the subjects or roles in its conditions, or else its principals. */
 function listAllowed(policy: unknown) {
-    return listClauses(policy).flatMap(({ effect, principal, action, conditions }) => {
+    const clauses = listClauses(policy).flatMap((clause) => {
+        const [isProvider, host] = /:(?:oidc-provider\/(.+)|saml-provider\/.+)/.exec(clause.principal) ?? [];
+        return isProvider ? dropConstantConditions(clause, host?.toLowerCase()) : clause;
+    });
+    return clauses.flatMap(({ effect, principal, action, conditions }) => {
         const names = conditions.find(({ operator, key }) =>
             /(String|Arn)(Equals|Like)\S* .*:(sub|principalarn)$/.test(`${operator} ${key}`),
         );

@@ -3,7 +3,7 @@
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_iam-condition-keys.html#condition-keys-wif
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awssecuritytokenservice.html
  */
-import type { PolicyCondition } from "../shared/iam-statements";
+import type { Clause, PolicyCondition } from "../shared/iam-statements";
 
 /** Names of claims, with spaces between them. */
 interface Claims {
@@ -89,4 +89,17 @@ export function holdsIfMissing(
     // With `IfExists`, the two pages contradict each other. The answer that admits more reassures nobody falsely.
     if (operator.startsWith("ForAnyValue:")) return operator.endsWith("IfExists") && effect === "Allow";
     return operator.endsWith("IfExists") || operator.includes("Not");
+}
+
+/** Leaves out the conditions that hold for every sign-in, and the whole statement if one holds for none. */
+export function dropConstantConditions(clause: Clause, host: string | undefined): Clause | [] {
+    const results = clause.conditions.map((condition) => {
+        const presence = findPresence(host, condition.key);
+        if (presence === "never") return holdsIfMissing(condition, clause.effect);
+        return presence === "always" && condition.operator === "Null"
+            ? condition.values.some((value) => value.toLowerCase() === "false")
+            : undefined;
+    });
+    const conditions = clause.conditions.filter((_condition, index) => results[index] === undefined);
+    return results.includes(false) ? [] : { ...clause, conditions };
 }

@@ -1,6 +1,6 @@
 /** Reads who can sign in from the properties of a provider and of roles, as IAM or the stack's state has them. */
 import { z } from "zod";
-import { findPresence, holdsIfMissing } from "../../../provider/aws/claims";
+import { dropConstantConditions, findPresence, holdsIfMissing } from "../../../provider/aws/claims";
 import { matchesAny } from "../../../provider/shared/access/patterns";
 import {
     formatClause,
@@ -56,19 +56,6 @@ export function listMissingKeys(properties: Properties, provider: TrustedProvide
         .filter((clause) => clause.principal === "*" || namesProvider(clause, properties, provider))
         .flatMap(({ conditions }) => conditions.map(({ key }) => key));
     return [...new Set(keys)].filter((key) => findPresence(getHost(provider), key) === "never");
-}
-
-/** Leaves out the conditions that hold for every sign-in, and the whole statement if one holds for none. */
-function dropConstantConditions(clause: Clause, host: string | undefined): Clause | [] {
-    const results = clause.conditions.map((condition) => {
-        const presence = findPresence(host, condition.key);
-        if (presence === "never") return holdsIfMissing(condition, clause.effect);
-        return presence === "always" && condition.operator === "Null"
-            ? condition.values.some((value) => value.toLowerCase() === "false")
-            : undefined;
-    });
-    const conditions = clause.conditions.filter((_condition, index) => results[index] === undefined);
-    return results.includes(false) ? [] : { ...clause, conditions };
 }
 
 /** Returns the role once for each way in which its trust policy admits somebody. */

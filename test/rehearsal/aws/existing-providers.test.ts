@@ -40,7 +40,8 @@ describe("an identity provider that exists already", function () {
         const { stack } = await createShared();
         assertSays((await failureOf(stack.preview(readArgs()))).message, `existingArn: "${ARN}"`);
         const allow = account.aws.use({
-            "iam:GetOpenIDConnectProvider": (call) => errorResponse(call, 403, "AccessDenied", "Not allowed."),
+            "iam:GetOpenIDConnectProvider": (call) =>
+                errorResponse(call, "AccessDenied", "Not allowed.", 403),
         });
         assert.deepEqual((await stack.preview(readArgs())).warnings, []);
         allow();

@@ -194,8 +194,17 @@ describe("an AWS role", () => {
         expect(metrics).toBe(role({}).metrics);
     });
 
+    test.each([
+        ["StringNotLike", [expect.stringMatching(/^eve: (?!.*event_name)/)]],
+        ["ForAnyValue:StringLike", undefined],
+    ])("reads %s on a claim that AWS cannot test as AWS does", (operator, rows) => {
+        const condition = `"${operator}":{"token.actions.githubusercontent.com:event_name":"push"},`;
+        const assumeRolePolicy = withEve.replace('"Condition":{', `$&${condition}`);
+        expect(role({ assumeRolePolicy }).listRows("trust")).toEqual(rows);
+    });
+
     test("does not take a subject of another provider for the one that is listed", () => {
-        const assumeRolePolicy = withEve.replace("oidc-provider/token", "oidc-provider/other");
+        const assumeRolePolicy = withEve.replaceAll("token.actions", "other.actions");
         expect(role({ assumeRolePolicy }).listRows("trust")).toHaveLength(3);
     });
 
