@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { before, describe, it } from "mocha";
 import { findActionlint } from "../../../tools/services/shared/actionlint";
-import { WORKFLOW } from "../../support/fleet/workflow";
+import { STATUS_WORKFLOW, WORKFLOW } from "../../support/fleet/workflow";
 import { foundOrSkip } from "../../support/shared/skip";
 
 describe("the workflow for pull requests, by actionlint", function () {
@@ -15,11 +15,7 @@ describe("the workflow for pull requests, by actionlint", function () {
     });
 
     it("has no fault, and neither have the scheduled workflow and this repository's own", () => {
-        const others = [
-            "examples/status/.github/workflows/status.yml",
-            ".github/workflows/check.yml",
-            ".github/workflows/rehearsal.yml",
-        ];
+        const others = [STATUS_WORKFLOW, ".github/workflows/check.yml", ".github/workflows/rehearsal.yml"];
         const { stdout, stderr, status } = spawnSync(actionlint, ["-no-color", WORKFLOW, ...others], {
             encoding: "utf8",
         });

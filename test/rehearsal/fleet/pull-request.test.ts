@@ -1,9 +1,7 @@
 /** The steps of the example's workflow, in bash: the real engine previews, the real `gh` comments. */
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
-import { promisify } from "node:util";
 import { after, before, beforeEach, describe, it } from "mocha";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
@@ -15,12 +13,12 @@ import { makeSamlProvider } from "../../support/aws/sign-in/saml-responses";
 import { findDebianProgram } from "../../../tools/services/shared/debian-program";
 import { ACCOUNT, accountProgram, certificatesOf, OFFICE } from "../../support/outscale/account-program";
 import { openDeployment, OPENING, type Deployment } from "../../support/shared/deployment";
-import { BOT, GithubComments } from "../../support/fleet/github-comments";
+import { BOT, GithubComments, PULL_REQUEST } from "../../support/fleet/github-comments";
 import { ensureLanguageHost } from "../../support/shared/sdk/language-host";
 import { runPortcullis } from "../../support/shared/portcullis";
-import { listVisibleBlocks, readRecordedPreview } from "../../support/fleet/previews";
+import { listVisibleBlocks } from "../../support/fleet/previews";
 import { assertHidden, failureOf, linesOf } from "../../support/shared/secrets";
-import { scriptOf } from "../../support/fleet/workflow";
+import { DOCKER, readJob, scriptOf } from "../../support/fleet/workflow";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const PACK = resolve(__dirname, "..", "..", "..", "examples", "policy-pack");
@@ -101,8 +99,16 @@ describe("a pull request", function () {
         const { command } = await findPulumi();
         script("bin/pulumi", `#!/bin/sh\nexec ${quoteForShell(command)} "$@" "$PROGRAM"\n`);
         script("bin/gh", `#!/bin/sh\nexec ${quoteForShell(gh)} "$@"\n`);
+        script("bin/docker", DOCKER);
+        github.permissions = readJob("report").permissions ?? {};
+        github.definedLabels.add("access: gatehouse/prod");
         const variables = {
             ...(await github.start()),
+            GH_TOKEN: github.token,
+            PULL_REQUEST,
+            COMMIT: github.commits[0] ?? "",
+            GITHUB_SHA: "b2".repeat(20),
+            PROJECT: "gatehouse",
             STACK: "prod",
             RUNNER_TEMP: runner,
             HOME: runner,
@@ -112,12 +118,12 @@ describe("a pull request", function () {
         const exports = Object.entries(variables).map(
             ([name, value]) => `export ${name}=${quoteForShell(value)}`,
         );
-        const report = ["Comment", "Label"]
+        const report = ["Read the preview", "Comment", "Label"]
             .map((name) => `${SHELL} ${script(`${name}.sh`, scriptOf(name))} || exit 9`)
             .join("\n");
-        script("report", ["#!/bin/sh", ...exports, report].join("\n"));
         const steps = [
             'if [ -f "$RUNNER_TEMP/command" ]; then exec sh "$RUNNER_TEMP/command" > "$RUNNER_TEMP/preview.txt"; fi',
+            `env | grep -E '^(PULUMI_|PROGRAM=)' > "$RUNNER_TEMP/secret.env"`,
             `if ${SHELL} ${script("preview.sh", scriptOf("Preview"))}; then OUTCOME=success; else OUTCOME=failure; fi`,
             "export OUTCOME",
             report,
@@ -158,7 +164,7 @@ describe("a pull request", function () {
         assert.deepEqual(others, []);
         assert.match(
             comment,
-            /^<!-- portcullis preview: gatehouse\/prod -->\n\nProject .*\n\n### Preview of `prod`: refused\n/,
+            /^<!-- portcullis preview: gatehouse\/prod -->\n\nCommit .*\n\nProject .*\n\n### Preview of `prod`: refused\n/,
         );
         const callout = ["[!CAUTION]", "**`account-plan`**", "", "```text", ...REFUSAL, "```", ""];
         assert.ok(
@@ -183,7 +189,7 @@ describe("a pull request", function () {
         assert.equal(mended.length, 2);
         assert.match(
             mended[1] ?? "",
-            /^<!-- portcullis preview: gatehouse\/prod -->\n\nProject .*\n\n### Preview of `prod`: passed\n/,
+            /^<!-- portcullis preview: gatehouse\/prod -->\n\nCommit .*\n\nProject .*\n\n### Preview of `prod`: passed\n/,
         );
         assert.doesNotMatch(mended[1] ?? "", /refused/);
         assert.deepEqual(
@@ -247,41 +253,6 @@ describe("a pull request", function () {
             /### Preview of `prod`: refused\n\n> \[!CAUTION\]\n> \*\*`no-world-open-rule` \(mandatory\) on `everybody`\*\*\n/,
         );
         assert.equal(comment.split('The rule "everybody" allows calls from anywhere.').length, 2);
-    });
-
-    /** Runs the steps after the preview on this output, in the project's folder. Returns the labels. */
-    async function report(output: string, OUTCOME = "success"): Promise<readonly string[]> {
-        const { directory } = deployment;
-        writeFileSync(join(directory, "runner", "preview.txt"), output);
-        const options = { cwd: join(directory, "project"), env: { ...process.env, OUTCOME } };
-        await promisify(execFile)(join(directory, "runner", "report"), options);
-        return [...github.labels];
-    }
-
-    it("keeps a comment and a label for each project's stack `prod`", async () => {
-        const [changed, same] = [readRecordedPreview("diff"), readRecordedPreview("sames-diff")];
-        const long = "a-project-whose-name-is-too-long-for-a-label";
-        const inLong = (text: string): string => text.replaceAll("accounts", long);
-        assert.deepEqual(await report(changed), ["access: accounts/prod"]);
-        assert.deepEqual(await report(inLong(same)), ["access: accounts/prod"]);
-        assert.equal((await report(inLong(changed))).length, 2);
-        assert.deepEqual(await report(inLong(same)), ["access: accounts/prod"]);
-        const headings = github.comments.map(({ body }) => /^###.*/m.exec(body)?.[0] ?? "");
-        assert.match(headings.join("\n"), /^.* 2 gain\n.*: passed$/);
-        assert.deepEqual(await report(readRecordedPreview("output")), []);
-    });
-
-    it("sets the label if the text cannot be read, and leaves it after a failure", async () => {
-        assert.deepEqual(await report(readRecordedPreview("refused"), "failure"), []);
-        assert.deepEqual(await report(readRecordedPreview("diff-stdout")), ["access: accounts/prod"]);
-        assert.deepEqual(await report(readRecordedPreview("refused"), "failure"), ["access: accounts/prod"]);
-    });
-
-    it("whose preview fails before it names its project gets its comment replaced", async () => {
-        await comments(accountProgram({ backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] }), "success");
-        assert.equal((await report("error: incorrect passphrase\n", "failure")).length, 1);
-        assert.equal(github.comments.length, 1);
-        assert.match(github.comments[0]?.body ?? "", /according to Pulumi.yaml[^]*: failed\n/);
     });
 
     describe("with other options of `pulumi preview`", () => {

@@ -1,4 +1,4 @@
-/** The comments and labels of a pull request as GitHub's API serves them, for the real `gh`: plain HTTP, reached as its proxy. */
+/** A pull request with its comments, labels and statuses as GitHub's API serves them, for the real `gh`: plain HTTP, reached as its proxy. */
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { z } from "zod";
@@ -13,26 +13,51 @@ export interface Comment {
 export const BOT = "github-actions[bot]";
 const PAGE = 30;
 const REPOSITORY = "acme/platform";
-const PULL_REQUEST = "7";
+export const PULL_REQUEST = "7";
 const COMMENTS = `/repos/${REPOSITORY}/issues/${PULL_REQUEST}/comments`;
 const LABELS = `/repos/${REPOSITORY}/issues/${PULL_REQUEST}/labels`;
 
 const labelled = z.strictObject({ labels: z.array(z.string()) });
-const written = z.strictObject({ body: z.string() });
+const written = z.strictObject({ body: z.string().max(65_536) });
+const commitStatus = z.strictObject({
+    state: z.enum(["error", "failure", "pending", "success"]),
+    context: z.string(),
+    description: z.string().max(140),
+    target_url: z.url().optional(),
+});
+
+/** The permission that a call needs. Every token may read a collaborator's role. */
+function findPermission(path: string): string | undefined {
+    if (path.includes("/collaborators/")) return undefined;
+    return path.includes("/statuses/") ? "statuses" : "pull-requests";
+}
 
 export class GithubComments {
     public readonly token = `ghs_${"x7".repeat(18)}`;
     public comments: Comment[] = [];
     public readonly labels = new Set<string>();
+    /** The repository's labels. */
+    public readonly definedLabels = new Set<string>();
+    /** The pull request's commits. The last is its head. */
+    public commits = ["a1".repeat(20)];
+    public base = "main";
+    /** Each commit's latest status, by the commit and the context. */
+    public readonly statuses = new Map<string, string>();
+    public readonly roles = new Map<string, string>();
+    /** The permissions of the job that has the token. */
+    public permissions: Readonly<Record<string, string>> = {};
     private next = 1;
     private readonly server: Server;
 
     constructor() {
         this.server = createServer((request, response) => {
-            void this.answer(request).then(({ status, body, link }) => {
-                const headers = { "content-type": "application/json", ...(link && { link }) };
-                response.writeHead(status, headers).end(JSON.stringify(body));
-            });
+            const invalid = { status: 422, body: { message: "Validation Failed" }, link: undefined };
+            void this.answer(request)
+                .catch(() => invalid)
+                .then(({ status, body, link }) => {
+                    const headers = { "content-type": "application/json", ...(link && { link }) };
+                    response.writeHead(status, headers).end(JSON.stringify(body));
+                });
         });
     }
 
@@ -45,9 +70,9 @@ export class GithubComments {
             // `gh` speaks plain HTTP with this host alone.
             GH_HOST: "github.localhost",
             HTTP_PROXY: `http://127.0.0.1:${address.port}`,
-            GH_TOKEN: this.token,
+            GITHUB_SERVER_URL: "https://github.localhost",
+            GITHUB_RUN_ID: "1",
             GITHUB_REPOSITORY: REPOSITORY,
-            PULL_REQUEST,
         };
     }
 
@@ -72,6 +97,23 @@ export class GithubComments {
         if (request.headers.authorization !== `token ${this.token}`)
             return { status: 401, body: { message: "Bad credentials" } };
         const call = `${request.method ?? ""} ${url.pathname}`;
+        const needed = findPermission(url.pathname);
+        const granted = needed === undefined ? "read" : this.permissions[needed];
+        if (granted !== "write" && (granted !== "read" || request.method !== "GET"))
+            return { status: 403, body: { message: "Resource not accessible by integration" } };
+        if (call === `GET /repos/${REPOSITORY}/pulls/${PULL_REQUEST}`)
+            return { status: 200, body: { head: { sha: this.commits.at(-1) }, base: { ref: this.base } } };
+        const login = new RegExp(`^GET /repos/${REPOSITORY}/collaborators/([^/]+)/permission$`).exec(
+            call,
+        )?.[1];
+        if (login !== undefined && this.roles.has(login))
+            return { status: 200, body: { role_name: this.roles.get(login) } };
+        const commit = this.commits.find((each) => call === `POST /repos/${REPOSITORY}/statuses/${each}`);
+        if (commit !== undefined) {
+            const { context, state } = commitStatus.parse(JSON.parse(await text(request)));
+            this.statuses.set(`${commit} ${context}`, state);
+            return { status: 201, body: { context, state } };
+        }
         if (call === `GET ${COMMENTS}`) {
             const page = Number(url.searchParams.get("page") ?? "1");
             const rest = this.comments.slice(page * PAGE);
@@ -90,7 +132,7 @@ export class GithubComments {
             return { status: 200, body: [...this.labels].map((name) => ({ name })) };
         if (call === `POST ${LABELS}`) {
             const { labels } = labelled.parse(JSON.parse(await text(request)));
-            if (labels.some((name) => name.length > 50))
+            if (labels.some((name) => name.length > 50 || !this.definedLabels.has(name)))
                 return { status: 422, body: { message: "Validation Failed" } };
             for (const name of labels) this.labels.add(name);
             return { status: 200, body: [] };

@@ -2,9 +2,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
-import { SshCertificates } from "../../../sdk/aws";
+import { parseTrustPolicy } from "../../../emulators/aws/sts/trust-policy";
+import { FederatedCredentials, SshCertificates } from "../../../sdk/aws";
 import { CertIssuers, GatewayTls } from "../../../sdk/kubernetes";
-import { preview } from "../../../sdk/testing";
+import { deploy, preview } from "../../../sdk/testing";
+import { readWorkflow } from "../../support/fleet/workflow";
 import {
     applyDiff,
     assertSays,
@@ -76,4 +78,21 @@ test("the Gateway's page shows the refusal of its typo", async () => {
         "gateway",
         "3. Make a typo",
     );
+});
+
+test("the role for previews admits only a maintainer's run of that workflow on the default branch", async () => {
+    const source = readBlock("docs/start/pull-requests.md", "3. Create the role", "ts");
+    const { resources } = await deploy(() => {
+        runSource(source, { FederatedCredentials });
+    });
+    const role = resources.find(({ type }) => type === "aws:iam/role:Role");
+    const { Statement } = parseTrustPolicy(role?.inputs.assumeRolePolicy);
+    const host = "token.actions.githubusercontent.com";
+    expect(Statement.map(({ Condition }) => Condition.StringLike)).toEqual([
+        {
+            [`${host}:sub`]: ["repo:example@12/shop@34:ref:refs/heads/main"],
+            [`${host}:workflow`]: [readWorkflow().name],
+            [`${host}:actor_id`]: ["56", "78"],
+        },
+    ]);
 });
