@@ -63,13 +63,19 @@ export function createMonitorMethods(run: Run): object {
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
             if (request.getId() === OWNER_LOOKUP_ID && resource.type.endsWith("shared:Refusal")) {
-                const exported = run.before.resources.map((each) => ({
+                // The engine stores each step of an update at once.
+                const reads = [...run.resources.values()].filter(
+                    ({ urn, isRead }) => isRead === true && !deployed.has(urn),
+                );
+                const exported = [...run.before.resources, ...reads].map((each) => ({
                     ...each,
                     dependencies: each.dependencies?.slice(),
                     external: each.isRead,
                     retainOnDelete: each.isRetained,
                 }));
-                const answer = await toWire({ holdings: findHoldings([...deployed.keys()], exported) });
+                const answer = await toWire({
+                    holdings: findHoldings([...deployed.keys(), ...run.resources.keys()], exported),
+                });
                 return new messages.ReadResourceResponse().setUrn(resource.urn).setProperties(answer);
             }
             const { urn, outputs } = await register(

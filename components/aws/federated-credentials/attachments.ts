@@ -1,16 +1,21 @@
 /**
- * Attaches managed policies to a role. Pulumi replaces an attachment by detaching first, which leaves the role without
- * the policy, and for good if the new one cannot be attached. So another ARN under a label gets another resource name.
+ * Attaches managed policies to a role, and reads those that the stack declares. Pulumi replaces an attachment by
+ * detaching first, which leaves the role without the policy, and for good if the new one cannot be attached. So another
+ * ARN under a label gets another resource name.
  */
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { UNKNOWN } from "../../../provider/engine/resource";
+import { readStoredAccess } from "../../shared/access/stored-access";
 import type { GrantOrder } from "../../shared/completion";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { createLabelAliases } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import { mayBeStackPolicy, type PolicyReader, type StackPolicy } from "../../shared/state/stack-policies";
 import { aws } from "./aws";
 import type { FederationContext } from "./context";
+import { hasPolicyByArn, type PolicyInputs } from "./rights";
 
 export interface PolicyOwner {
     readonly role: Role;
@@ -108,4 +113,61 @@ function declareAttachments(
             ),
         ),
     );
+}
+
+/** Lists the deployed managed policies and boundaries, each with its role's name. */
+export function listAttached(children: readonly DeployedChild[]): { role: unknown; arn: string }[] {
+    return children.flatMap(({ outputs: { role, name, policyArn, permissionsBoundary } }) => {
+        const arn = policyArn ?? permissionsBoundary;
+        return typeof arn === "string" ? { role: role ?? name, arn } : [];
+    });
+}
+
+/** Lists the ARNs of the attached policies whose statements the record has. */
+export function listRecordedPolicies(children: readonly DeployedChild[]): readonly string[] {
+    const { recorded, isOutdated } = readStoredAccess(children, undefined);
+    if (recorded === undefined || isOutdated) return [];
+    return [...new Set(listAttached(children).map(({ arn }) => arn))].filter(
+        (arn) => mayBeStackPolicy(arn) && !hasPolicyByArn(recorded, arn),
+    );
+}
+
+/**
+ * Adds the documents of the stack's own policies to each role's inputs.
+ * @param adoptedBoundaries by role, the ARNs of the boundaries that adopted roles keep
+ */
+export function addDocuments(
+    { findPlanned }: PolicyReader,
+    byRole: Readonly<Record<string, PolicyInputs>>,
+    adoptedBoundaries: Readonly<Record<string, Promise<unknown>>>,
+): Record<string, PolicyInputs> {
+    const roles = Object.entries(byRole).map(([name, policies]) => {
+        const boundary = policies.boundary ?? adoptedBoundaries[name];
+        const arns = [boundary, ...Object.values(policies.managed)].filter(mayBeStackPolicy);
+        return { name, policies, boundary, arns };
+    });
+    const inputs = [...new Set<unknown>(roles.flatMap(({ arns }) => arns))];
+    const found = findPlanned(inputs);
+    const complete = ({ policies, boundary }: (typeof roles)[number]): PolicyInputs => {
+        const documents = found.then((list) => {
+            const read = (arn: unknown): unknown => toDocumentInput(list[inputs.indexOf(arn)]);
+            const managed = Object.entries(policies.managed).map(
+                ([label, arn]) => [label, read(arn)] as const,
+            );
+            return { managed: Object.fromEntries(managed), boundary: read(boundary) };
+        });
+        // Avoid an unhandled rejection: the check reports the failure.
+        documents.catch(() => undefined);
+        return { ...policies, documents };
+    };
+    return Object.fromEntries(
+        roles.map((role) => [role.name, role.arns.length > 0 ? complete(role) : role.policies]),
+    );
+}
+
+/** An unknown output leaves the record open in a preview, for a saved plan. An update must still write the record. */
+function toDocumentInput(policy: StackPolicy | undefined): unknown {
+    if (policy?.document === UNKNOWN)
+        return pulumi.runtime.isDryRun() ? pulumi.output(pulumi.unknown) : UNKNOWN;
+    return policy?.isSecret === true ? pulumi.secret(policy.document) : policy?.document;
 }

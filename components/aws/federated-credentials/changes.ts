@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subjects";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
+import { parseUrn } from "../../../provider/engine/engine-names";
 import { UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { listValues, readCondition, type Expiry, type Gate } from "../../../provider/shared/access/gate";
 import type { Removal } from "../../../provider/shared/access/removals";
@@ -12,6 +13,8 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
 import { listSamlRoles } from "./access";
+import { createPolicyReader, mayBeStackPolicy } from "../../shared/state/stack-policies";
+import { addDocuments, listAttached, listRecordedPolicies } from "./attachments";
 import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
 import type { Setting } from "../../shared/access/gains";
@@ -25,9 +28,11 @@ import { listMissingClients, readExisting, type Existing } from "./existing";
 import type { AdoptedRoles } from "./leaving-roles";
 import {
     describeRights,
+    hasPolicyByArn,
     orDeployedPolicies,
     selectBoundary,
     selectPolicies,
+    spellOutPolicies,
     withRights,
     type PolicyInputs,
 } from "./rights";
@@ -126,6 +131,7 @@ export function declareSignIn(
     args: FederationSettings,
     lookup: RoleLookup,
     adopted: Promise<AdoptedRoles>,
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
 ): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> {
     const { name } = context;
     const { saml } = args;
@@ -144,15 +150,31 @@ export function declareSignIn(
         existing = found;
         ({ deletions } = await adopted);
     });
+    const reader = createPolicyReader(context, dependsOn, async () =>
+        listRecordedPolicies(await context.readChildren()),
+    );
+    const rights = roles.map(
+        (role) => [role.name, orDeployedPolicies(context, role.name, selectPolicies(role, args))] as const,
+    );
+    const adoptedBoundaries = roles
+        .filter(({ adopt }) => adopt)
+        .map(({ name: role }) => {
+            const arn = earlierChecks.then(() => existing.roles.get(role)?.properties.permissionsBoundary);
+            return [role, arn] as const;
+        });
     return {
         args,
         inputs: { ...inputs, dates, earlierChecks },
-        rights: Object.fromEntries(
-            roles.map((role) => [
-                role.name,
-                orDeployedPolicies(context, role.name, selectPolicies(role, args)),
-            ]),
-        ),
+        rights: addDocuments(reader, Object.fromEntries(rights), Object.fromEntries(adoptedBoundaries)),
+        listUnheld: async (children, areRightsKnown) => [
+            ...(await reader.listStored())
+                .filter((policy) => listAttached(children).some(({ arn }) => arn === policy.arn))
+                .map(({ urn }) => `the policy "${parseUrn(urn).name}"`),
+            // A role cannot wait for the rights, because a policy may name it.
+            ...rights
+                .filter(([, { boundary }]) => areRightsKnown && mayBeStackPolicy(boundary))
+                .map(([role]) => `the boundary of the role "${role}"`),
+        ],
         listPeople: listSamlRoles,
         peopleFix: `keep the role's old name in ${nameArgument("formerNames")}, and its old session names or source identities beside the new ones, until people have signed in with those. For another ${nameArgument("path")}, or a first source identity, add a role with another name`,
         listOpenings: (change, { children, isOutdated }) => [
@@ -160,11 +182,14 @@ export function declareSignIn(
             findLostGuard(args, children),
             findLostSessionName(isOutdated ? change.deployed : [], change.planned),
         ],
-        listSettings: () => (_read, children) => [
-            args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
-            ...listRoleSettings([...managed.values()], args.tags, children),
-            compareGuard(args, children),
-        ],
+        listSettings: async () => {
+            const policies = await reader.listStored();
+            return (_read, children) => [
+                args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
+                ...listRoleSettings([...managed.values()], args.tags, children, policies),
+                compareGuard(args, children),
+            ];
+        },
         describe: (values, policies) => ({
             gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>
                 describeRights(
@@ -175,8 +200,15 @@ export function declareSignIn(
             // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
             expiries: values.dates === UNKNOWN ? [] : (values.dates as Expiry[]),
         }),
-        readDeployed: (evidence) =>
-            describeDeployed(name, readDeclared(name, args, evidence.inputs), existing, evidence),
+        readDeployed: async (evidence) => {
+            const gates = describeDeployed(
+                name,
+                readDeclared(name, args, evidence.inputs),
+                existing,
+                evidence,
+            );
+            return spellOutPolicies(gates, await reader.listDeployed((arn) => hasPolicyByArn(gates, arn)));
+        },
         listRemovals: (values, policies) => [
             ...listRemovals(readDeclared(name, args, values), existing, policies),
             ...deletions,

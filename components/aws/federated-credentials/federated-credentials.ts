@@ -69,7 +69,7 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const adopted = checkContext.guard(() => findAdoptedRoles(checkContext, settings));
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings, deployer, adopted), deployer },
+            { ...declareSignIn(checkContext, settings, deployer, adopted, opts?.dependsOn), deployer },
         );
         const context: FederationContext = {
             ...checkContext,

@@ -4,10 +4,17 @@ import { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { digestValue } from "../../../provider/shared/access/confirmation";
-import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
+import {
+    isHidden,
+    mapEntries,
+    readCondition,
+    type Entry,
+    type Gate,
+} from "../../../provider/shared/access/gate";
 import {
     applyTotalDenial,
     hasOnlyDigest,
+    identifyRole,
     isAboutEverything,
     isStatement,
     normalizeRights,
@@ -15,11 +22,13 @@ import {
     type Role,
 } from "../../../provider/shared/access/rights";
 import { tryParseJson } from "../../../provider/shared/json";
+import { memoizeWeak } from "../../../provider/shared/memo";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import type { StackPolicy } from "../../shared/state/stack-policies";
 import type { RoleSettings } from "./schema";
 
 type Rights = Pick<Entry, "hasAllRights" | "isSecret"> & { readonly role: Role };
@@ -28,6 +37,11 @@ export interface PolicyInputs {
     readonly managed: RoleSettings["managedPolicies"];
     readonly inline: RoleSettings["inlinePolicies"];
     readonly boundary: pulumi.Input<string> | undefined;
+    /** The documents of the managed policies and of the boundary, as far as the stack declares them. */
+    readonly documents?: Promise<{
+        readonly managed: Readonly<Record<string, unknown>>;
+        readonly boundary: unknown;
+    }>;
     /** Where the program has the role and its boundary. */
     readonly paths: Readonly<Record<"role" | "boundary", string>>;
 }
@@ -113,40 +127,111 @@ export function orDeployedPolicies(
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */
 export function describeRights(policies: unknown, adoptedBoundary?: unknown): Rights {
-    const { managed, inline, boundary = adoptedBoundary, paths } = isObject(policies) ? policies : {};
-    const { role: path = "", boundary: boundaryPath = "" } = isObject(paths) ? paths : {};
-    const list = (
-        argument: string,
-        byLabel: unknown,
-        describe: (value: unknown) => readonly Permission[],
-    ): readonly Permission[] =>
-        Object.entries(isObject(byLabel) ? byLabel : {})
-            .filter(([, value]) => (value ?? "") !== "")
-            .flatMap(([label, value]) => {
-                const right = {
-                    name: `the policy "${label}"`,
-                    unknown: `${String(path)}.${argument}["${label}"]`,
-                };
-                return hasUnknown(value) ? { right, isDenial: false } : describe(value);
-            });
-    const limit =
-        typeof boundary === "string"
-            ? { name: `the boundary ${boundary}` }
-            : { name: "the boundary", unknown: String(boundaryPath) };
-    const permissions = [
-        ...list("managedPolicies", managed, (arn) => [
-            { right: { name: String(arn) }, isDenial: DENYING_POLICY.test(String(arn)) },
-        ]),
-        ...list("inlinePolicies", inline, describeDocument),
-        ...((boundary ?? "") === "" ? [] : [{ right: limit, isDenial: true }]),
-    ];
-    const select = (wanted: boolean): Right[] =>
-        normalizeRights(permissions.filter(({ isDenial }) => isDenial === wanted).map(({ right }) => right));
-    const limits = select(true);
-    const role = applyTotalDenial({ rights: select(false), ...(limits.length > 0 && { limits }) });
+    const toObject = (value: unknown) => (isObject(value) ? value : {});
+    const { managed, inline, boundary = adoptedBoundary, documents, paths } = toObject(policies);
+    const { role: path = "", boundary: boundaryPath = "" } = toObject(paths);
+    const { managed: managedDocuments, boundary: boundaryDocument } = toObject(documents);
+    const list = (byLabel: unknown) =>
+        Object.entries(toObject(byLabel)).filter(([, value]) => (value ?? "") !== "");
+    const toUnknown = (argument: string, label: string, name = `the policy "${label}"`): Permission => ({
+        right: { name, unknown: `${String(path)}.${argument}["${label}"]` },
+        isDenial: false,
+    });
+    return toRights([
+        ...list(managed).flatMap(([label, arn]) => {
+            const [document, name] = [
+                toObject(managedDocuments)[label],
+                typeof arn === "string" ? arn : undefined,
+            ];
+            if (hasUnknown(document ?? arn)) return toUnknown("managedPolicies", label, name);
+            if (document !== undefined) return describeDocument(document);
+            return { right: { name: String(arn) }, isDenial: DENYING_POLICY.test(String(arn)) };
+        }),
+        ...list(inline).flatMap(([label, document]) =>
+            hasUnknown(document) ? toUnknown("inlinePolicies", label) : describeDocument(document),
+        ),
+        ...((boundary ?? "") === ""
+            ? []
+            : describeBoundary(boundary, boundaryDocument, String(boundaryPath))),
+    ]);
+}
+
+function toRights(permissions: readonly Permission[]): Rights {
+    const limits = selectRights(permissions, true);
+    const role = applyTotalDenial({
+        rights: selectRights(permissions, false),
+        ...(limits.length > 0 && { limits }),
+    });
     const isAll = (right: Right): boolean =>
         "name" in right ? ADMINISTRATOR_POLICY.test(right.name) : isAboutEverything(right);
     return { role, ...(role.rights?.some(isAll) === true && { hasAllRights: true }) };
+}
+
+function selectRights(permissions: readonly Permission[], wantsDenials: boolean): Right[] {
+    return normalizeRights(
+        permissions.filter(({ isDenial }) => isDenial === wantsDenials).map(({ right }) => right),
+    );
+}
+
+function nameBoundary(arn: unknown): string {
+    return typeof arn === "string" ? `the boundary ${arn}` : "the boundary";
+}
+
+/** A boundary's denials work like those of any policy. What it allows grants nothing, and only limits the rest. */
+function describeBoundary(arn: unknown, document: unknown, path: string): readonly Permission[] {
+    const name = nameBoundary(arn);
+    if (hasUnknown(document ?? arn)) return [{ right: { name, unknown: path }, isDenial: true }];
+    if (document === undefined) return [{ right: { name }, isDenial: true }];
+    const permissions = describeDocument(document);
+    const allows = selectRights(permissions, false).filter(isStatement);
+    return [
+        { right: { name: nameBoundary(undefined), allows }, isDenial: true },
+        ...permissions.filter(({ isDenial }) => isDenial),
+    ];
+}
+
+/** Returns whether a role has the policy by its ARN, and so without its statements. */
+export function hasPolicyByArn(gates: readonly Gate[], arn: string): boolean {
+    return [...new Set(gates.flatMap(({ entries }) => entries.flatMap(({ role }) => role ?? [])))]
+        .flatMap(({ rights = [], otherRights = [], limits = [] }) => [...rights, ...otherRights, ...limits])
+        .some((right) => "name" in right && [arn, nameBoundary(arn)].includes(right.name));
+}
+
+/**
+ * Replaces the ARNs of the stack's own policies with their deployed statements. Releases up to 0.6.0 recorded only the
+ * ARN, and so does a run that cannot read the policy.
+ */
+export function spellOutPolicies(gates: readonly Gate[], policies: readonly StackPolicy[]): Gate[] {
+    const spellOut = (rights: readonly Right[], isDenial: boolean, known: readonly StackPolicy[]) =>
+        rights.flatMap((right): readonly Permission[] => {
+            if (!("name" in right) || right.allows) return [{ right, isDenial }];
+            const policy = known.find(({ arn }) => right.name === (isDenial ? nameBoundary(arn) : arn));
+            // The run that could not read a policy may have dropped it from the stack.
+            if (policy === undefined) return [{ right: { name: right.name }, isDenial }];
+            return isDenial
+                ? describeBoundary(policy.arn, policy.document, "")
+                : describeDocument(policy.document);
+        });
+    const describe = ({ rights = [], limits = [] }: Role, known: readonly StackPolicy[]): Rights =>
+        toRights([...spellOut(rights, false, known), ...spellOut(limits, true, known)]);
+    const readable = policies.filter(({ document }) => !hasUnknown(document));
+    const plain = readable.filter(({ isSecret }) => !isSecret);
+    const spellOutRole = memoizeWeak((role: Role) => {
+        const { role: spelt, ...flags } = describe(role, readable);
+        const { rights = [], limits = [] } = describe(role.nonSecret ?? role, plain).role;
+        const otherRights =
+            role.otherRights && selectRights(spellOut(role.otherRights, false, readable), false);
+        const whole = { ...spelt, ...(otherRights && { otherRights }) };
+        const isSecret =
+            role.nonSecret !== undefined || identifyRole(spelt) !== identifyRole({ rights, limits });
+        return { flags, whole, marked: isSecret ? { ...whole, nonSecret: { rights, limits } } : undefined };
+    });
+    return mapEntries(gates, (entry) => {
+        if (entry.role === undefined) return entry;
+        const { flags, whole, marked } = spellOutRole(entry.role);
+        if (isHidden(entry)) return { ...entry, ...flags, role: whole };
+        return { ...entry, ...flags, role: marked ?? whole, ...(marked && { isSecret: true }) };
+    });
 }
 
 function describeDocument(policy: unknown): readonly Permission[] {

@@ -5,7 +5,7 @@ import { parseDuration } from "../../../provider/shared/duration";
 import { GrantOrder } from "../../shared/completion";
 import type { Children } from "../../shared/chain";
 import { withMockFallback } from "../../shared/mock-fallback";
-import { attachManagedPolicies, type PolicyOwner } from "./attachments";
+import { attachManagedPolicies, listAttached, type PolicyOwner } from "./attachments";
 import { aws } from "./aws";
 import type { FederationContext } from "./context";
 import type { FederationSettings, RoleSettings } from "./schema";
@@ -18,6 +18,7 @@ import { createChildReader, type Setting } from "../../shared/access/gains";
 import { readLifetime, readText } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../shared/state/find-deployment";
+import { mayBeStackPolicy, type StackPolicy } from "../../shared/state/stack-policies";
 import { withoutByteOrderMark } from "../../../provider/shared/json";
 
 /** The properties that an adopted role keeps unchanged while `adopt` is set. */
@@ -72,9 +73,10 @@ export function declareRole(
         },
         args.adopt ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING, ...kept } : {},
     );
-    // An output may turn out to be a denial, which leaves the role without rights.
-    const hasOutputs = !isPlain([args.managedPolicies, args.inlinePolicies]);
-    const nameInput = hasOutputs ? context.policyGate(role.name) : role.name;
+    // An output or a policy of the stack may turn out to be a denial, which leaves the role without rights.
+    const isReadLate =
+        !isPlain(args.inlinePolicies) || Object.values(args.managedPolicies).some(mayBeStackPolicy);
+    const nameInput = isReadLate ? context.policyGate(role.name) : role.name;
     const owner = { role, roleName, nameInput, order: new GrantOrder(context) };
     const attached = attachManagedPolicies(context, owner, args.managedPolicies);
     return { role, policies: [attached, ...createInlinePolicies(context, owner, args, attached)] };
@@ -106,19 +108,22 @@ function createInlinePolicies(
 const SESSION = { read: readLifetime, so: "sessions last longer" };
 const TAG = { read: readText("none"), lifted: "the role's policies that test this tag may allow more" };
 
-/** Compares each role's longest session, and the tags that its deployed inline policies test. */
+/** Compares each role's longest session, and the tags that its deployed policies test. */
 export function listRoleSettings(
     roles: readonly (RoleSettings & Record<"name" | "label", string>)[],
     commonTags: FederationSettings["tags"],
     children: readonly DeployedChild[],
+    stackPolicies: readonly StackPolicy[],
 ): Setting[] {
     const read = createChildReader(children.filter(({ type }) => type === ROLE_TYPE));
-    const tested = children.flatMap(({ outputs: { role, policy } }) =>
-        Array.from(String(policy).matchAll(/aws:PrincipalTag\/([^"},]+)/gi), ([, key = ""]) => ({
-            role,
-            key,
-        })),
-    );
+    const attached = listAttached(children).map(({ role, arn }) => ({
+        role,
+        policy: stackPolicies.find((each) => each.arn === arn)?.document,
+    }));
+    const tested = [...children.map(({ outputs }) => outputs), ...attached].flatMap(({ role, policy }) => {
+        const text = isObject(policy) ? JSON.stringify(policy) : String(policy);
+        return Array.from(text.matchAll(/aws:PrincipalTag\/([^"},]+)/gi), ([, key = ""]) => ({ role, key }));
+    });
     return roles.flatMap((args): Setting[] => {
         const { label, formerNames, maxSessionDuration, tags } = args;
         // A new name takes over from the role that has a former one.

@@ -6,6 +6,7 @@ import { takesAway } from "../../../provider/shared/access/compare";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
 import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { joinNames } from "../../../provider/shared/text/join-names";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import { readLastOutputs } from "../state/read-state";
@@ -49,7 +50,9 @@ export function checkAccess<Inputs extends object, Rights extends object>(
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
     const decideAndStore = async (facts: Facts, deployers: Attempt["deployers"]): Promise<Decision> => {
-        const decision = decideChange(facts, await grants.listNames(), declaration);
+        const outcome = (await describeUnheld(declaration, facts, false)) ?? facts.change.outcome;
+        const change = { ...facts.change, outcome };
+        const decision = decideChange({ ...facts, change }, await grants.listNames(), declaration);
         attempt?.store({ ...decision.attempt, deployers }, facts.isKnown);
         return decision;
     };
@@ -101,6 +104,17 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     };
 }
 
+/** Returns what a refusal in an update must say in place of "Nothing was changed", if that may be untrue. */
+async function describeUnheld(
+    { listUnheld }: Pick<AccessDeclaration<object>, "listUnheld">,
+    { change, stored }: Pick<Facts, "change" | "stored">,
+    areRightsKnown: boolean,
+): Promise<string | undefined> {
+    const names = change.isUpdate === true ? await listUnheld?.(stored.children, areRightsKnown) : undefined;
+    if (!names?.length) return undefined;
+    return `Pulumi may already have changed ${joinNames(names)}, which this check cannot hold back. To undo that, deploy the previous program`;
+}
+
 /** Throws the refusal of a lock-out. Otherwise returns what to store. It has no I/O. */
 function decideChange(
     facts: Facts,
@@ -130,6 +144,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
+    const unheld = await describeUnheld(declaration, { change, stored }, true);
     const { results, refusal } = reviewAccess({
         ...change,
         planned,
@@ -137,7 +152,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
         removals: [...(description.removals ?? []), ...swaps, ...openings],
         isPartial: change.isPartial === true || isUndecided,
         wasConfirmed: isConfirmed,
-        ...(change.isUpdate === true && { outcome: "Its policies are unchanged" }),
+        ...(change.isUpdate === true && { outcome: unheld ?? "Its policies are unchanged" }),
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;

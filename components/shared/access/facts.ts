@@ -33,6 +33,14 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
      * component's own: a role's policy may name a key whose policy names the role. Default: none.
      */
     readonly rights?: Rights;
+    /**
+     * Names what decides access and does not wait for a review, so that an update may change it before a refusal.
+     * Default: nothing.
+     */
+    readonly listUnheld?: (
+        children: readonly DeployedChild[],
+        areRightsKnown: boolean,
+    ) => Promise<readonly string[]>;
     /** Tells how Pulumi itself gets in. Default: the component cannot know. */
     readonly deployer?: DeployerLookup;
     /** Lists the other arguments that can give more, or that clients rely on. */
