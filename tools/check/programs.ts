@@ -104,6 +104,7 @@ const FOR_CI: readonly Entry[] = [
     download("nftables", findNftables, "vault"),
     download("cloud-init", findCloudInit, "vault"),
     download("tinyproxy", findTinyproxy, "outscale", ...ON_AWS),
+    download("Pulumi's SDK for Python", languages.findPythonSdk, "aws", "shared"),
     download("GNOME Keyring", fetchKeyringPackages, "shared"),
     download("Prometheus", () => findDebianProgram("prometheus"), ...ON_KUBERNETES, "shared"),
     fromDebian("openssh-tests", "ssh"),
@@ -158,7 +159,6 @@ const FOR_REHEARSAL: readonly Entry[] = [
     build("Pulumi's host for .NET", () => languages.findLanguageHost("dotnet"), "shared"),
     build("Pulumi's package generators", languages.findPackageGenerator, "shared"),
     download("Pulumi's SDK for Java", languages.findJavaSdk, "shared"),
-    download("Pulumi's SDK for Python", languages.findPythonSdk, "shared"),
     ...SDK_VERSIONS.map((version) => download(`Pulumi's SDK ${version}`, () => findSdk(version), "shared")),
     ...Object.entries(PACKAGE_MANAGERS).map(([name, install]) => download(name, install, "shared")),
     ...releasesWith("components.ts").map(({ name }) =>

@@ -59,7 +59,10 @@ export interface OidcTrustArgs {
 export interface FederatedRoleArgs {
     /** What the role is for, in up to 1,000 characters. */
     description?: string;
-    /** Managed policy ARNs, under keys that you choose: `{ readOnly: "arn:aws:iam::aws:policy/ReadOnlyAccess" }`. */
+    /**
+     * Managed policy ARNs, under keys that you choose: `{ readOnly: "arn:aws:iam::aws:policy/ReadOnlyAccess" }`. A
+     * policy that the stack declares is compared by its statements, and any other by its ARN.
+     */
     managedPolicies?: Record<string, pulumi.Input<string>>;
     /** Inline policies by name, each as JSON text or as an object. */
     inlinePolicies?: Record<string, pulumi.Input<string | object>>;

@@ -133,14 +133,14 @@ export function listRecordedPolicies(children: readonly DeployedChild[]): readon
 }
 
 /**
- * Adds the documents of the stack's own policies to each role's inputs.
+ * Adds the documents of the stack's own policies to each role's inputs, and lists those policies.
  * @param adoptedBoundaries by role, the ARNs of the boundaries that adopted roles keep
  */
 export function addDocuments(
     { findPlanned }: PolicyReader,
     byRole: Readonly<Record<string, PolicyInputs>>,
     adoptedBoundaries: Readonly<Record<string, Promise<unknown>>>,
-): Record<string, PolicyInputs> {
+): { readonly rights: Record<string, PolicyInputs>; readonly listPolicies: () => Promise<StackPolicy[]> } {
     const roles = Object.entries(byRole).map(([name, policies]) => {
         const boundary = policies.boundary ?? adoptedBoundaries[name];
         const arns = [boundary, ...Object.values(policies.managed)].filter(mayBeStackPolicy);
@@ -160,9 +160,12 @@ export function addDocuments(
         documents.catch(() => undefined);
         return { ...policies, documents };
     };
-    return Object.fromEntries(
-        roles.map((role) => [role.name, role.arns.length > 0 ? complete(role) : role.policies]),
-    );
+    return {
+        rights: Object.fromEntries(
+            roles.map((role) => [role.name, role.arns.length > 0 ? complete(role) : role.policies]),
+        ),
+        listPolicies: async () => (await found).filter((policy) => policy !== undefined),
+    };
 }
 
 /** An unknown output leaves the record open in a preview, for a saved plan. An update must still write the record. */

@@ -165,7 +165,7 @@ export function declareSignIn(
     return {
         args,
         inputs: { ...inputs, dates, earlierChecks },
-        rights: addDocuments(reader, Object.fromEntries(rights), Object.fromEntries(adoptedBoundaries)),
+        ...addDocuments(reader, Object.fromEntries(rights), Object.fromEntries(adoptedBoundaries)),
         listUnheld: async (children, areRightsKnown) => [
             ...(await reader.listStored())
                 .filter((policy) => listAttached(children).some(({ arn }) => arn === policy.arn))

@@ -85,7 +85,16 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             // Some grants are only declared once an output has resolved.
             const outcome = Promise.all([decided, result, lastApplied, ...completion.after]).then(
                 ([decision, content, last]) =>
-                    context.guard(() => examineGrants(context, decision, content, grants, last)),
+                    context.guard(async () =>
+                        examineGrants(
+                            context,
+                            decision,
+                            content,
+                            grants,
+                            last,
+                            await declaration.listPolicies?.(),
+                        ),
+                    ),
             );
             const record = declareRecord(context, declaration, outcome, completion, attempt);
             stopIfIncomplete(context, record, async () => {

@@ -1,9 +1,14 @@
 /** Lists the values that an update has given a gate's grants, for `status --live` to compare with (docs/adr/0084). */
 import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../../provider/engine/inputs";
-import { COMPARED_PROPERTIES, type DeclaredGrant } from "../../../provider/shared/access/record";
+import {
+    COMPARED_PROPERTIES,
+    POLICY_DOCUMENT,
+    type DeclaredGrant,
+} from "../../../provider/shared/access/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { valueIfKnown } from "../arguments/plain-values";
+import type { StackPolicy } from "../state/stack-policies";
 import type { Compared } from "./grants";
 import { resolvePlanned } from "../arguments/planned-values";
 
@@ -20,10 +25,13 @@ export interface DeclaredValues {
 export async function listDeclaredValues(
     children: readonly Compared[],
     unapplied: ReadonlyMap<Compared, readonly string[]>,
+    policies: readonly StackPolicy[],
 ): Promise<DeclaredValues> {
     if (pulumi.runtime.isDryRun())
         return { plain: pulumi.runtime.unknownValue, secret: pulumi.runtime.unknownValue };
-    const grants = await Promise.all(children.map((child) => readValues(child, unapplied.get(child))));
+    const grants = await Promise.all(
+        children.map((child) => readValues(child, policies, unapplied.get(child))),
+    );
     const format = (hasSecrets: boolean): string => {
         const parts = grants.flat().flatMap(({ properties, ...identity }): DeclaredGrant[] => {
             const own = properties.filter((property) => property.hasSecrets === hasSecrets);
@@ -41,6 +49,7 @@ interface Values extends Omit<DeclaredGrant, "values"> {
 
 async function readValues(
     { type, name, props, resource }: Compared,
+    policies: readonly StackPolicy[],
     unapplied: readonly string[] = [],
 ): Promise<Values[]> {
     const id = await valueIfKnown(resource.id);
@@ -50,5 +59,16 @@ async function readValues(
         return { key, ...(await resolvePlanned(value)) };
     });
     const properties = (await Promise.all(resolved)).filter(({ all }) => !hasUnknown(all));
-    return [{ type, name, id, properties }];
+    const arn: unknown = Reflect.get(resource, "policyArn") ?? Reflect.get(resource, "permissionsBoundary");
+    const attached: unknown = (await resolvePlanned(arn)).all;
+    const policy = policies.find((each) => typeof attached === "string" && each.arn === attached);
+    return [{ type, name, id, properties: [...properties, ...(policy ? listDocuments(policy) : [])] }];
+}
+
+/** The plain value is empty if the document is secret or unknown, so that `status --live` can say what it leaves out. */
+function listDocuments({ document, isSecret }: StackPolicy): Values["properties"] {
+    const empty = { key: POLICY_DOCUMENT, all: "", hasSecrets: false };
+    if (hasUnknown(document)) return [empty];
+    const all = typeof document === "string" ? document : JSON.stringify(document);
+    return [...(isSecret ? [empty] : []), { key: POLICY_DOCUMENT, all, hasSecrets: isSecret }];
 }

@@ -11,6 +11,7 @@ import type { ReviewRequest } from "../../../provider/shared/access/review";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
+import type { StackPolicy } from "../state/stack-policies";
 import type { LockoutArgs } from "./args";
 import type { AccessAttempt, Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
@@ -33,6 +34,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
      * component's own: a role's policy may name a key whose policy names the role. Default: none.
      */
     readonly rights?: Rights;
+    /** Lists the stack's managed policies that its roles have, for `status --live`. Default: none. */
+    readonly listPolicies?: () => Promise<readonly StackPolicy[]>;
     /**
      * Names what decides access and does not wait for a review, so that an update may change it before a refusal.
      * Default: nothing.

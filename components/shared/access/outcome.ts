@@ -5,6 +5,7 @@ import { formatItems } from "../../../provider/shared/access/text";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
+import type { StackPolicy } from "../state/stack-policies";
 import { warn } from "../warn";
 import { isGrant, type DeclaredGrants } from "./attempt";
 import { listDeclaredValues } from "./declared-values";
@@ -23,6 +24,7 @@ export async function examineGrants(
     content: RecordContent,
     grants: Grants,
     lastApplied: unknown,
+    policies: readonly StackPolicy[] = [],
 ): Promise<Outcome> {
     const { children, record, recordedNumber } = stored;
     const { gates } = content.secretAccess ?? content.access;
@@ -42,7 +44,7 @@ export async function examineGrants(
             `What is deployed differs from the program in ${formatItems(unexplained)}, and \`status\` lists the program's version. That is expected under a transform or ${quoteArgument("ignoreChanges")}. Otherwise run \`pulumi up\` without \`--target\` or \`--exclude\`.`,
             context.parent,
         );
-    const declared = await listDeclaredValues([...grants.listOwn(), ...grants.keys], unapplied);
+    const declared = await listDeclaredValues([...grants.listOwn(), ...grants.keys], unapplied, policies);
     const outcome = { content, recreated, applied, declared };
     if (leftOut.length === 0) return outcome;
     const problem = `This run leaves out the change of ${formatItems(leftOut.map(({ text }) => text))}`;

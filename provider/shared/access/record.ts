@@ -35,6 +35,9 @@ export const COMPARED_PROPERTIES =
         .split(/\s+/)
         .concat(ROLE_LIMITS);
 
+/** The value of an attachment or a role that has the document of its policy or boundary, if the stack declares that. */
+export const POLICY_DOCUMENT = "policyDocument";
+
 export const declaredGrantSchema = z.object({
     type: z.string(),
     name: z.string(),

@@ -38,7 +38,8 @@ describe("a managed policy that the stack declares", function () {
         const toDocument = (Effect: string, Action: string): string =>
             JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect, Action, Resource: "*" }] });
         const owner = await open(
-            () => Promise.resolve({ arn: new Policy("shared", { policy: toDocument("Allow", "sqs:*") }).arn }),
+            () =>
+                Promise.resolve({ arn: new Policy("shared", { policy: toDocument("Allow", "sqs:*") }).arn }),
             { awsMock },
         );
         const shared = String((await owner.up()).outputs.arn?.value);

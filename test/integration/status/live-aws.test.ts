@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
+import { Policy } from "@pulumi/aws/iam/policy";
 import { Role } from "@pulumi/aws/iam/role";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
@@ -101,9 +102,13 @@ describe("the live status of components on AWS", function () {
         const [tls, signer] = [await tlsFiles(), await currentAuthority("Identity provider")];
         resources = await deployToMoto(() => {
             const attach = (name: string) => ({ [name]: `arn:aws:iam::123456789012:policy/${name}` });
+            const staff = new Policy("staff", {
+                name: "staff",
+                policy: toPolicy({ Action: "s3:ListBucket", Resource: "*" }),
+            });
             new FederatedCredentials("saml", {
                 saml: { metadata: metadataOf([signer]) },
-                roles: { staff: { managedPolicies: attach("staff") } },
+                roles: { staff: { managedPolicies: { staff: staff.arn } } },
             });
             new FederatedCredentials("oidc", {
                 oidc: { issuer: "https://login.example.org/realms/main", clientIds: ["aws"] },
@@ -312,6 +317,7 @@ describe("the live status of components on AWS", function () {
         await call("iam", "attach_role_policy", { RoleName: "reader", PolicyArn });
         const PolicyDocument = toPolicy({ Action: "*", Resource: "*" });
         await call("iam", "put_role_policy", { RoleName: "reader", PolicyName: "more", PolicyDocument });
+        await call("iam", "create_policy_version", { PolicyArn, PolicyDocument, SetAsDefault: true });
         await call("iam", "update_role", { RoleName: "staff", MaxSessionDuration: 43_200 });
         await call("lambda", "delete_function", {
             FunctionName: output("certificates-signer-function", "arn"),
@@ -323,6 +329,7 @@ describe("the live status of components on AWS", function () {
             "The role reader has the inline policy more.",
             `The role reader has the managed policy ${PolicyArn}.`,
         ]);
+        assertFinding(findings, "saml drift", "attention", /policy\/staff has gained Action=\*/);
         assertFinding(findings, "saml drift", "attention", /staff can last 43200 seconds instead of 3600/);
         assertFinding(
             findings,

@@ -15,8 +15,13 @@ pulumi.ComponentResource(
     "portcullis:index:FederatedCredentials",
     "ci",
     {
-        "oidc": {"issuer": "https://python.example.org", "clientIds": ["aws"]},
-        "roles": {"deploy": {"subjects": ["main"], "managedPolicies": {"own": policy.arn}}},
+        "oidc": {"issuer": "https://token.actions.githubusercontent.com", "clientIds": ["sts.amazonaws.com"]},
+        "roles": {
+            "ci": {
+                "subjects": ["repo:example/shop:ref:refs/heads/master"],
+                "managedPolicies": {"own": policy.arn},
+            }
+        },
     },
     remote=True,
 )

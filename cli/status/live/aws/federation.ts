@@ -6,7 +6,14 @@ import { filterByType, listComponents, parseAll } from "../deployed";
 import { describeSetChange, joinParts, REFRESH_REMEDY } from "../probe";
 import type { Probe, ProbeContext, Verdict } from "../probe";
 import { connectToAws, skipIfDenied, type AwsApi } from "./api";
-import { compareGrants, compareRole, compareRolePolicy, parseRoles, ROLE_POLICY_TYPE } from "./roles";
+import {
+    compareGrants,
+    compareRole,
+    compareRolePolicy,
+    compareStackPolicies,
+    parseRoles,
+    ROLE_POLICY_TYPE,
+} from "./roles";
 
 const samlSchema = z.object({ arn: z.string(), samlMetadataDocument: z.string() });
 const oidcSchema = z.object({ arn: z.string(), clientIdLists: z.array(z.string()) });
@@ -51,6 +58,7 @@ async function checkFederation(
                 compareRole(aws, role),
                 ...compareGrants(aws, role, policies, stack),
             ]),
+            ...compareStackPolicies(aws, [...children, ...policies]),
             ...filterByType(policies, ROLE_POLICY_TYPE).map((policy) =>
                 skipIfDenied("A role's inline policy", compareRolePolicy(aws, policy)),
             ),

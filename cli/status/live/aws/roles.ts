@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { POLICY_DOCUMENT } from "../../../../provider/shared/access/record";
 import { parseAll, parseOutputs } from "../deployed";
 import type { Part } from "../probe";
 import { skipIfDenied, type AwsApi } from "./api";
@@ -51,6 +52,28 @@ export async function compareRolePolicy(aws: AwsApi, resource: ExportedResource)
     const subject = `The policy ${name} of the role ${role}`;
     if (live === undefined) return { differences: [`${subject} was deleted.`] };
     return { differences: comparePolicies(subject, policy, decodePolicy(live.PolicyDocument)) };
+}
+
+/** Compares each managed policy and boundary that the stack declares, and that one of these resources gives a role. */
+export function compareStackPolicies(aws: AwsApi, resources: readonly ExportedResource[]): Promise<Part>[] {
+    const documents = new Map(
+        resources.flatMap(({ outputs: { policyArn, permissionsBoundary, [POLICY_DOCUMENT]: document } }) => {
+            const arn = policyArn ?? permissionsBoundary;
+            return typeof arn === "string" && typeof document === "string" ? [[arn, document] as const] : [];
+        }),
+    );
+    const compare = async (PolicyArn: string, document: string): Promise<Part> => {
+        const subject = `The policy ${PolicyArn}`;
+        if (document === "") return { unchecked: [`${subject}: its document is a secret, or was not read.`] };
+        const policy = await aws.call("iam", "GetPolicy", { PolicyArn });
+        const VersionId = policy?.Policy?.DefaultVersionId;
+        const live = policy && (await aws.call("iam", "GetPolicyVersion", { PolicyArn, VersionId }));
+        if (live === undefined) return { differences: [`${subject} was deleted.`] };
+        return {
+            differences: comparePolicies(subject, document, decodePolicy(live.PolicyVersion?.Document)),
+        };
+    };
+    return [...documents].map((entry) => skipIfDenied("A managed policy of the stack", compare(...entry)));
 }
 
 /** IAM returns a policy URL-encoded. */

@@ -158,6 +158,19 @@ describe("a role of FederatedCredentials", () => {
         expect(await checkRole(replies, { role })).toMatchObject({ state: "attention", text });
     });
 
+    const GetPolicy = "<Policy><DefaultVersionId>v2</DefaultVersionId></Policy>";
+    const toVersion = (name: string) =>
+        `<PolicyVersion><Document>${toPolicy(name)}</Document></PolicyVersion>`;
+    test.each<[Replies, document: string, expected: object]>([
+        [{ GetPolicy, GetPolicyVersion: toVersion("own") }, toPolicy("own"), { state: "ok" }],
+        [{ GetPolicy, GetPolicyVersion: toVersion("*") }, toPolicy("own"), { state: "attention" }],
+        [{ GetPolicy: toXmlError(404, "NoSuchEntity") }, toPolicy("own"), { state: "attention" }],
+        [{ GetPolicy: IAM_DENIED }, toPolicy("own"), { state: "ok", unchecked: [expect.any(String)] }],
+        [{}, "", { state: "ok", unchecked: [expect.stringContaining("is a secret")] }],
+    ])("compares the stack's own managed policy with %j", async (replies, policyDocument, expected) => {
+        expect(await checkRole(replies, { policy: { policyDocument } })).toMatchObject(expected);
+    });
+
     test("stays OK with a boundary that was added by hand", async () => {
         const GetRole = describeRole(
             "<PermissionsBoundary><PermissionsBoundaryArn>arn:limit</PermissionsBoundaryArn></PermissionsBoundary>",

@@ -43,6 +43,15 @@ export const IDENTITY_TYPES: Readonly<Record<string, ResourceType>> = {
             return { id: name, outputs: { name, arn: formatArn("iam", "", `role${String(path)}${name}`) } };
         },
     },
+    "aws:iam/policy:Policy": {
+        inputs: ["name", "policy"],
+        replaceOnChanges: ["name"],
+        create(request) {
+            const name = resolveName(request, 128);
+            const arn = formatArn("iam", "", `policy/${name}`);
+            return { id: arn, outputs: { name, arn } };
+        },
+    },
     "aws:iam/rolePolicy:RolePolicy": {
         inputs: ["name", "role", "policy"],
         replaceOnChanges: ["name", "role"],

@@ -54,30 +54,64 @@ const previewChange = async (before: Program, after: Program): Promise<string> =
     flatten(await (await deploy(before)).preview(after));
 
 describe.each<[string, (document: Document) => void]>([
-    ["its output", (document) => managed(document)()],
-    ["`apply`", (document) => attach(createPolicy(document).arn.apply((arn) => arn.trim()))],
+    [
+        "its output",
+        (document) => {
+            managed(document)();
+        },
+    ],
+    [
+        "`apply`",
+        (document) => {
+            attach(createPolicy(document).arn.apply((arn) => arn.trim()));
+        },
+    ],
     [
         "its name in `interpolate`",
-        (document) => attach(pulumi.interpolate`arn:aws:iam::123456789012:policy/${createPolicy(document).name}`),
+        (document) => {
+            attach(pulumi.interpolate`arn:aws:iam::123456789012:policy/${createPolicy(document).name}`);
+        },
     ],
-    ["a literal and `dependsOn`", (document) => attach(ARN, { dependsOn: createPolicy(document) })],
+    [
+        "a literal and `dependsOn`",
+        (document) => {
+            attach(ARN, { dependsOn: createPolicy(document) });
+        },
+    ],
     [
         "a transformation",
-        (policy) =>
+        (policy) => {
             attach(
                 createPolicy(allow("sts:TagSession"), "own", {
                     transformations: [({ props, opts }) => ({ props: { ...props, policy }, opts })],
                 }).arn,
-            ),
+            );
+        },
     ],
 ])("a policy that a role has through %s", (_way, declare) => {
     test("is read when it is new, when it widens, and when it stays", async () => {
-        const first = flatten(await preview(() => declare(READ)));
+        const first = flatten(
+            await preview(() => {
+                declare(READ);
+            }),
+        );
         expect(first).toContain("s3:GetObject");
         expect(first).not.toContain("Not known yet");
-        const stack = await deploy(() => declare(READ));
-        expect(flatten(await stack.preview(() => declare(READ)))).toBe("");
-        const wider = flatten(await stack.preview(() => declare(WIDE)));
+        const stack = await deploy(() => {
+            declare(READ);
+        });
+        expect(
+            flatten(
+                await stack.preview(() => {
+                    declare(READ);
+                }),
+            ),
+        ).toBe("");
+        const wider = flatten(
+            await stack.preview(() => {
+                declare(WIDE);
+            }),
+        );
         expect(wider).toMatch(/^\+ .*kms:Decrypt/m);
         expect(wider).not.toMatch(/^- |Not known yet/m);
     });
@@ -107,43 +141,98 @@ test("reads aws-native's ManagedPolicy", async () => {
 test.each<[string, Program, Program]>([
     ["from an inline policy to a managed one", inline(READ), managed(READ)],
     ["from a managed policy to an inline one", managed(READ), inline(READ)],
-    ["to a policy with another name", managed(READ), () => attach(createPolicy(READ, "next").arn)],
+    [
+        "to a policy with another name",
+        managed(READ),
+        () => {
+            attach(createPolicy(READ, "next").arn);
+        },
+    ],
     [
         "to a renamed resource",
         managed(READ),
-        () => attach(new Policy("next", { name: "own", policy: READ }, { aliases: [{ name: "own" }] }).arn),
+        () => {
+            attach(new Policy("next", { name: "own", policy: READ }, { aliases: [{ name: "own" }] }).arn);
+        },
     ],
 ])("shows nothing if statements move %s", async (_case, before, after) => {
     expect(await previewChange(before, after)).toBe("");
 });
 
 test.each<[string, Program]>([
-    ["a document that is not known", () => managed(createUnknown())()],
-    ["a boundary that is not known", () => bounded(createUnknown())()],
+    [
+        "a document that is not known",
+        () => {
+            managed(createUnknown())();
+        },
+    ],
+    [
+        "a boundary that is not known",
+        () => {
+            bounded(createUnknown())();
+        },
+    ],
     [
         "a choice between two new policies",
-        () => attach(pulumi.all([createPolicy(READ, "a").arn, createPolicy(WIDE, "b").arn]).apply(([, arn]) => arn)),
+        () => {
+            attach(
+                pulumi
+                    .all([createPolicy(READ, "a").arn, createPolicy(WIDE, "b").arn])
+                    .apply(([, arn]) => arn),
+            );
+        },
     ],
 ])("calls %s unknown", async (_case, after) => {
     expect(await previewChange(managed(READ), after)).toMatch(/Not known yet: roles\["deploy"\]/);
 });
 
 test.each<[string, Program]>([
-    ["a literal", () => attach(ARN)],
-    ["a lookup", () => attach(pulumi.output(Promise.resolve(ARN)))],
-    ["`Policy.get`", () => attach(Policy.get("own", ARN, { arn: ARN, name: "own", policy: READ }).arn)],
+    [
+        "a literal",
+        () => {
+            attach(ARN);
+        },
+    ],
+    [
+        "a lookup",
+        () => {
+            attach(pulumi.output(Promise.resolve(ARN)));
+        },
+    ],
+    [
+        "`Policy.get`",
+        () => {
+            attach(Policy.get("own", ARN, { arn: ARN, name: "own", policy: READ }).arn);
+        },
+    ],
 ])("names a policy from %s by its ARN", async (_case, program) => {
     const first = flatten(await preview(program));
     expect(first).toContain(ARN);
     expect(first).not.toMatch(/s3:GetObject|Not known yet/);
     const stack = await deploy(program);
     expect(flatten(await stack.preview(program))).toBe("");
-    expect(flatten(await stack.preview(() => attach(ARN)))).toBe("");
+    expect(
+        flatten(
+            await stack.preview(() => {
+                attach(ARN);
+            }),
+        ),
+    ).toBe("");
 });
 
 test.each<[string, (document: string) => Program]>([
-    ["document", (document) => () => managed(pulumi.secret(document))()],
-    ["ARN", (document) => () => attach(pulumi.secret(createPolicy(document).arn))],
+    [
+        "document",
+        (document) => () => {
+            managed(pulumi.secret(document))();
+        },
+    ],
+    [
+        "ARN",
+        (document) => () => {
+            attach(pulumi.secret(createPolicy(document).arn));
+        },
+    ],
 ])("compares a policy with a secret %s, and prints none of it", async (_case, declare) => {
     const stack = await deploy(declare(READ));
     expect(flatten(await stack.preview(declare(READ)))).toBe("");
@@ -159,7 +248,9 @@ describe("a lock-out", () => {
     ])("by a %s is refused, and an update says what may have been written", async (_kind, declare) => {
         const stack = await deploy(declare(WIDE));
         await stack.preview(declare(READ));
-        await expect(stack.preview(declare(DENIAL))).rejects.toThrow(/lock out everybody. Nothing was changed/);
+        await expect(stack.preview(declare(DENIAL))).rejects.toThrow(
+            /lock out everybody. Nothing was changed/,
+        );
         await expect(stack.update(declare(DENIAL))).rejects.toThrow(
             /Pulumi may already have changed the\s+policy\s+"own"/,
         );
@@ -173,7 +264,11 @@ describe("a lock-out", () => {
     test("for another reason does not claim that the policy is unchanged", async () => {
         const stack = await deploy(managed(READ));
         const update = stack.update(() => {
-            federate({ subjects: ["main"], path: "/other/", managedPolicies: { own: createPolicy(WIDE).arn } });
+            federate({
+                subjects: ["main"],
+                path: "/other/",
+                managedPolicies: { own: createPolicy(WIDE).arn },
+            });
         });
         await expect(update).rejects.toThrow(/may already have changed/);
     });
@@ -193,7 +288,10 @@ test("shows a wider boundary as a gain, and a narrower one as a loss", async () 
 test("reports a changed tag that the policy tests", async () => {
     const Statement = { Effect: "Allow", Action: "s3:*", Resource: "arn:aws:s3:::${aws:PrincipalTag/team}" };
     const declare = (team: string) => () => {
-        federate({ tags: { team }, managedPolicies: { own: createPolicy(JSON.stringify({ Statement })).arn } });
+        federate({
+            tags: { team },
+            managedPolicies: { own: createPolicy(JSON.stringify({ Statement })).arn },
+        });
     };
     expect(await previewChange(declare("a"), declare("b"))).toContain('tags["team"]');
 });
@@ -206,10 +304,15 @@ describe("a record that has only the ARN, as that of release 0.6.0", () => {
         return { ...result, printed: messages.join("\n") };
     }
     /** Deploys the policy under another type, so that the component does not read it. */
-    async function deployUnread(program: (arn: pulumi.Input<string>) => void, document: Document): Promise<State> {
+    async function deployUnread(
+        program: (arn: pulumi.Input<string>) => void,
+        document: Document,
+    ): Promise<State> {
         const policies = await run(new Map(), () => void createPolicy(document));
         const [arn] = [...policies.state.values()].flatMap(({ outputs }) => outputs.arn ?? []);
-        const { state } = await run(new Map(), () => program(pulumi.output(String(arn))));
+        const { state } = await run(new Map(), () => {
+            program(pulumi.output(String(arn)));
+        });
         return new Map([...state, ...policies.state]);
     }
     const limit = (permissionsBoundary: pulumi.Input<string>): void => {
