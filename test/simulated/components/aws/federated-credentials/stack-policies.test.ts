@@ -303,15 +303,14 @@ describe("a record that has only the ARN, as that of release 0.6.0", () => {
         expect(result.refusal).toBeUndefined();
         return { ...result, printed: messages.join("\n") };
     }
-    /** Deploys the policy under another type, so that the component does not read it. */
+    /** Deploys the policy apart from the component, which then records only its ARN. */
     async function deployUnread(
         program: (arn: pulumi.Input<string>) => void,
         document: Document,
     ): Promise<State> {
         const policies = await run(new Map(), () => void createPolicy(document));
-        const [arn] = [...policies.state.values()].flatMap(({ outputs }) => outputs.arn ?? []);
         const { state } = await run(new Map(), () => {
-            program(pulumi.output(String(arn)));
+            program(ARN);
         });
         return new Map([...state, ...policies.state]);
     }
