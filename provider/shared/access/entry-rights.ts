@@ -67,16 +67,16 @@ export function findGainedRights(
 /** Finds how the rights differ in the roles that callers join or leave. All the rights of a new role are a gain. */
 export function findRoleChanges({ before, after, gained, lost }: GateChange): RightsChange[] {
     const createSearch = (entries: readonly Entry[]) => {
-        const byRole = groupBy(
-            entries.filter(({ role }) => role?.rights !== undefined),
-            nameRole,
-        );
+        const byRole = groupBy(entries.filter(hasRights), nameRole);
         return (entry: Entry): Entry | undefined => {
             const same = byRole.get(nameRole(entry));
             return same?.find((each) => !isHidden(each)) ?? same?.[0];
         };
     };
     const [findLast, findNext] = [createSearch(before), createSearch(after)];
+    const isGone = (entry: Entry): boolean =>
+        hasRights(entry) && !isHidden(entry) && !entry.role?.otherRights?.length && !findNext(entry);
+    const gone = groupBy(lost.filter(isGone), ({ who }) => who);
     return [
         ...lost.flatMap((entry) => {
             const next = findNext(entry);
@@ -84,13 +84,41 @@ export function findRoleChanges({ before, after, gained, lost }: GateChange): Ri
             if (next === undefined || next.role?.rights?.length === 0) return [];
             return toChange(entry, next, "-", listKnownLosses(entry, next)) ?? [];
         }),
-        ...gained.flatMap((entry) => {
-            if (entry.role?.rights === undefined) return [];
-            const last = findLast(entry);
-            const { gains, addedLimits } = compareRoles(last?.role, entry.role);
-            return toChange(entry, last ?? entry, "+", [...gains, ...(last ? [] : addedLimits)]) ?? [];
+        ...[...groupBy(gained.filter(hasRights), nameRole).values()].flatMap((entries) => {
+            const first = entries.find((entry) => !isHidden(entry)) ?? entries[0];
+            if (first === undefined) return [];
+            const last = findLast(first);
+            const details = last
+                ? compareRoles(last.role, first.role).gains
+                : describeNewRole(first, gone.get(first.who));
+            return entries.flatMap((entry) => toChange(entry, last ?? entry, "+", details) ?? []);
         }),
     ];
+}
+
+/** Any role that goes gives a true comparison. The nearest only makes it shorter. */
+const MAX_FORMER_ROLES = 8;
+
+/** @param former the caller's entries of roles that go. A renamed role is compared with one, if that takes fewer rows. */
+function describeNewRole({ role }: Entry, former: readonly Entry[] = []): readonly string[] {
+    const whole = compareRoles(undefined, role);
+    const comparisons = (hasUnknownRight(role) ? [] : former.slice(0, MAX_FORMER_ROLES)).map((entry) => {
+        const { gains, lostRights, addedLimits } = compareRoles(entry.role, role);
+        const losses = lostRights.map((text) => `no longer ${text}`);
+        return [`the rights of ${nameRole(entry)}`, ...gains, ...losses, ...addedLimits];
+    });
+    return comparisons.reduce(
+        (shortest, each) => (each.length < shortest.length ? each : shortest),
+        [...whole.gains, ...whole.addedLimits],
+    );
+}
+
+function hasRights({ role }: Entry): boolean {
+    return role?.rights !== undefined;
+}
+
+function hasUnknownRight(role: Role | undefined): boolean {
+    return role?.rights?.some((right) => "name" in right && right.unknown !== undefined) === true;
 }
 
 /** Rights belong to a role, so their change is shown once, and not for each of its subjects. */
@@ -130,8 +158,9 @@ export function listLostRights(entry: Entry, next: Entry): readonly string[] {
 
 /** A policy that is not known yet may still have the rights that seem to go. */
 function listKnownLosses(entry: Entry, next: Entry): readonly string[] {
-    const isUnknown = next.role?.rights?.some((right) => "name" in right && right.unknown !== undefined);
-    return isUnknown === true ? compareRoles(entry.role, next.role).addedLimits : listLostRights(entry, next);
+    return hasUnknownRight(next.role)
+        ? compareRoles(entry.role, next.role).addedLimits
+        : listLostRights(entry, next);
 }
 
 function listGainedRights(entry: Entry, next: Entry): readonly string[] {

@@ -1,5 +1,5 @@
 /** Describes what a change does at a gate, as data, and formats it as the table of who gains and loses access. */
-import { joinNames } from "../text/join-names";
+import { foldNames, joinNames } from "../text/join-names";
 import { sanitizeLine, toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import { formatCounts, formatParagraph, LINE_WIDTH, type Counts } from "./table";
@@ -68,6 +68,9 @@ export function formatTable(result: AccessResult): string | undefined {
     ].join("\n");
 }
 
+/** A few names are easier to read, and to search for, if each is written out. */
+const MAX_WHOLE_NAMES = 5;
+
 /**
  * Formats the rows. Those that differ only in their names are merged, and no name is left out. Every line has the sign,
  * so that GitHub colours all of a wrapped row.
@@ -80,7 +83,8 @@ export function formatDiff(rows: readonly Record<"sign" | "who" | "how", string>
         merged.set(sign + how, row);
     }
     return [...merged.values()].flatMap(({ sign, how, names }) => {
-        const text = [...names].join(", ") + (how === "" ? "" : `: ${how}`);
+        const list = names.size > MAX_WHOLE_NAMES ? foldNames([...names], /[-:/]/g) : [...names];
+        const text = list.join(", ") + (how === "" ? "" : `: ${how}`);
         return wrapText(text, LINE_WIDTH - 4).map(
             (line, index) => `${sign} ${index === 0 ? "" : "  "}${line}`,
         );

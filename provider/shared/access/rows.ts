@@ -254,7 +254,7 @@ function describeRights({ role }: Entry): readonly string[] {
 }
 
 function shortenRight(right: string): string {
-    return right.replaceAll(/(?<=^|, |by |boundary |whatever )arn:[\w-]+:iam::aws:policy\//g, "");
+    return right.replaceAll(/(?<=^|, |by |boundary |whatever |no longer )arn:[\w-]+:iam::aws:policy\//g, "");
 }
 
 function shortenDigests(value: string): string {

@@ -1,8 +1,7 @@
 /** Words a role's rights and limits, for tables and for `status`. */
 import { isDeepStrictEqual } from "node:util";
 import { canonicalJson } from "../../canonical-json";
-import { groupBy } from "../../group-by";
-import { joinNames } from "../../text/join-names";
+import { foldNames, joinNames } from "../../text/join-names";
 import { isStatement, readProviso, type Right, type Statement } from "../rights";
 import { formatClause } from "./conditions";
 
@@ -39,18 +38,6 @@ export function formatStatement(statement: Statement, whole?: Statement): string
     ].join(" ");
 }
 
-/** In a list of over two, what one service's items begin with is written once: `s3:{GetObject, PutObject}`. */
 function formatList(items: readonly string[]): string {
-    if (items.length <= 2) return joinNames(items);
-    const byService = groupBy(items, (item) => /^(arn:[^:]*:)?[^:]*:/.exec(item)?.[0] ?? item);
-    return joinNames(
-        [...byService.values()].flatMap((own) => {
-            const [first = ""] = own;
-            const start = [...first.matchAll(/[:/]/g)]
-                .map(({ index }) => first.slice(0, index + 1))
-                .findLast((text) => own.every((item) => item.startsWith(text) && item !== text));
-            if (own.length === 1 || start === undefined) return own;
-            return `${start}{${own.map((item) => item.slice(start.length)).join(", ")}}`;
-        }),
-    );
+    return joinNames(items.length > 2 ? foldNames(items) : items);
 }

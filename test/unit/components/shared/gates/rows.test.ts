@@ -169,3 +169,11 @@ test("an administrator whose certificate only becomes valid later is a gain, onc
     });
     expect((await readTable("VaultInitialization", later, later)).gains).toBeUndefined();
 });
+
+test("a range that a Vault role loses is one row for all of its policies", async () => {
+    const from = (...boundCidrs: string[]) => shop({ policies: ["shop-read", "shop-write"], boundCidrs });
+    const { text } = await readTable("VaultAccess", from("10.0.0.0/24", "10.1.0.0/24"), from("10.0.0.0/24"));
+    expect(text.match(/^[-+] .*/gm)).toEqual([
+        "- shop/api: of eks, with the policies shop-read and shop-write, from 10.1.0.0/24",
+    ]);
+});
