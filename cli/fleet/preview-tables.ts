@@ -22,12 +22,12 @@ export function fitTables(tables: readonly string[], totalLength: number): reado
 function shortenTable(table: string, maxLength: number): string {
     if (table.length <= maxLength) return table;
     const lines = table.split("\n").map((line) => line.slice(0, maxLength / 3));
-    const firstRow = lines.findIndex((line) => /^[-+] /.test(line));
-    const seen = { "+": 0, "-": 0 };
+    const firstRow = lines.findIndex((line) => /^[-+~] /.test(line));
+    const seen = { "+": 0, "-": 0, "~": 0 };
     const ranked = lines.map((line, index) => {
         const sign = line[0];
         const otherRank = index < firstRow ? 0 : lines.length;
-        return { line, index, rank: sign === "+" || sign === "-" ? ++seen[sign] : otherRank };
+        return { line, index, rank: sign === "+" || sign === "-" || sign === "~" ? ++seen[sign] : otherRank };
     });
     let room = maxLength - NOTE_LENGTH;
     const shown = ranked

@@ -93,7 +93,8 @@ export function createRoleLookup(
             const askLikely = async () => (isInUse ? askRole(given).catch(() => undefined) : undefined);
             const unknown = { current: undefined, isUnknown: true };
             // The change is refused, or confirmed, whoever deploys it.
-            if (!passesForAnyRole && !passesUnconfirmed(change)) return (await askLikely()) ?? unknown;
+            if (!passesForAnyRole && !passesUnconfirmed({ ...change, deployer: ROLE }))
+                return (await askLikely()) ?? unknown;
             if (isChildChanging) {
                 const likely = await askLikely();
                 // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.

@@ -3,7 +3,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
+import type { Access } from "../../../provider/shared/access/gate";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
+import { rememberTypos } from "../../../provider/shared/access/subjects/mistakes";
 import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { joinNames } from "../../../provider/shared/text/join-names";
@@ -154,7 +156,7 @@ async function reportChange<Inputs extends object, Rights extends object>(
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
     const unheld = await describeUnheld(declaration, { change, stored }, true);
-    const { results, refusal } = reviewAccess({
+    const { changes, results, refusal } = reviewAccess({
         ...change,
         planned,
         unsettled,
@@ -175,9 +177,10 @@ async function reportChange<Inputs extends object, Rights extends object>(
         (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
     );
     const history = toRecord && canonicalJson({ protect, settings: toRecord } satisfies History);
+    const remember = (access: Access): Access => ({ ...access, gates: rememberTypos(access.gates, changes) });
     return {
-        access: description.access,
-        secretAccess: description.secretAccess,
+        access: remember(description.access),
+        secretAccess: description.secretAccess && remember(description.secretAccess),
         secretRevision,
         attempt: attempt.number,
         history: change.hasUnknownItem === true ? undefined : history,

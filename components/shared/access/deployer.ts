@@ -70,7 +70,7 @@ export async function findDeployers(
     });
     const isAnswered = answer !== undefined && answer.isUnknown !== true;
     return {
-        deployer: { ...lookup, current: undefined, ...answer },
+        deployer: { ...lookup, current: undefined, ...answer, isUnanswered: !isAnswered },
         lastDeployer,
         outcome,
         toStore: remember(isAnswered ? answer.current : lastDeployer?.identity),

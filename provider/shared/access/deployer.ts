@@ -12,6 +12,8 @@ export interface Deployer {
     readonly current: string | undefined;
     /** Whether any of the gate's identities may be this run's, which protects them all. Default: false. */
     readonly isUnknown?: boolean;
+    /** Whether `source` has failed, or was not asked. No subject may then move in place of everybody. Default: false. */
+    readonly isUnanswered?: boolean;
     /** What shows `current`, such as "`address`". */
     readonly source: string;
     /** Completes "To fix it:" if the program no longer has the identity. Default: the gate's own advice. */

@@ -19,6 +19,8 @@ export interface Lockout {
     readonly change: GateChange;
     /** Whether nobody who gets in today would still get in. */
     readonly isTotal: boolean;
+    /** What would have to be known for a pipeline's subject to move. Default: nothing. */
+    readonly doubt?: string | undefined;
     /** The people and items of `protect` that would be admitted, but not in any way that works today. */
     readonly replaced: readonly string[];
     /** The items of `protect` that would not be admitted at all. */
@@ -81,6 +83,7 @@ export function lockoutError({
                 ...wrapText(`This change would lock out ${who}. ${outcome}.`, LINE_WIDTH),
                 ...formatField("Where:", [toShortLine(change.gate.title)]),
                 ...formatField("Always protected:", reasons),
+                ...formatField("Not known:", lockout.doubt === undefined ? [] : [lockout.doubt]),
                 ...formatChanges(lockout),
             ];
         }),
@@ -98,10 +101,10 @@ export function lockoutError({
                   ),
               ]),
     ];
-    // What an adoption removes is also the cause of its lock-outs.
-    const isAdoption = removals.some(({ kind = "adoption" }) => kind === "adoption");
+    // What an adoption removes, or a mistaken subject, is also the cause of the lock-outs.
+    const hasCause = removals.some(({ kind = "adoption" }) => kind === "adoption" || kind === "subject");
     const fixes = [
-        ...new Set([...(isAdoption ? [] : lockouts.map(chooseFix)), ...removals.flatMap(({ fix }) => fix)]),
+        ...new Set([...(hasCause ? [] : lockouts.map(chooseFix)), ...removals.flatMap(({ fix }) => fix)]),
         ...unmatched.slice(0, MAX_ENTRIES).map((item) => suggestItem(item, entries)),
     ];
     const toUnprotect = [...new Set([...lockouts.flatMap(({ removed }) => removed), ...unmatched])];

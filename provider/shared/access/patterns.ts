@@ -38,6 +38,29 @@ export function patternsOverlap(a: Pattern, b: Pattern): boolean {
     });
 }
 
+const FIELDS = new Map([
+    ["<id>", /\d/],
+    ["<name>", /[\w.-]/],
+    ["<path>", /[^\s:]/],
+    ["<text>", /[^:]/],
+]);
+
+/** Returns whether a pattern matches some text of a form such as `repo:<name>/<name>`. No field is empty. */
+export function fitsForm(pattern: string, form: string): boolean {
+    const parts = (form.match(/<\w+>|./g) ?? []).flatMap((part) => {
+        const field = FIELDS.get(part);
+        const accepts = (character: string): boolean => field?.test(character) ?? character === part;
+        return (field ? [false, true] : [false]).map((repeats) => ({ accepts, repeats }));
+    });
+    return canAlign(parsePattern(pattern), parts, (left, right) => {
+        if (left === ANY_TEXT) return [NEXT_LEFT, NEXT_RIGHT];
+        if (right === undefined) return [];
+        const matches = left !== undefined && (left === ANY_CHARACTER || right.accepts(left));
+        if (right.repeats) return matches ? [NEXT_LEFT, NEXT_RIGHT] : [NEXT_RIGHT];
+        return matches ? [NEXT_BOTH] : [];
+    });
+}
+
 /** How far to advance in each of two patterns. */
 type Step = readonly [left: number, right: number];
 const NEXT_LEFT: Step = [1, 0];
@@ -45,13 +68,10 @@ const NEXT_RIGHT: Step = [0, 1];
 const NEXT_BOTH: Step = [1, 1];
 
 /** Returns whether the allowed steps lead from the start of both patterns to the end of both. */
-function canAlign(
+function canAlign<Part>(
     left: Pattern,
-    right: Pattern,
-    listSteps: (
-        leftPart: Pattern[number] | undefined,
-        rightPart: Pattern[number] | undefined,
-    ) => readonly Step[],
+    right: readonly Part[],
+    listSteps: (leftPart: Pattern[number] | undefined, rightPart: Part | undefined) => readonly Step[],
 ): boolean {
     const visited = new Set<number>();
     const pending: Step[] = [[0, 0]];

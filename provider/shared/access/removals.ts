@@ -8,12 +8,12 @@ import { nameArgument } from "../text/naming";
 export interface Removal {
     /**
      * "swap" removes all that clients rely on, "opening" what keeps strangers out, and "protection" a block of the
-     * program that protects. Default: "adoption".
+     * program that protects. "subject" adds one that admits nobody. Default: "adoption".
      */
     readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
     readonly from: string;
-    /** What it has, and the program does not declare. It may be empty. For an opening, whom it newly admits. */
+    /** What it has, and the program does not declare. It may be empty. For an opening or a subject, whom it newly admits. */
     readonly items: readonly string[];
     /** What the confirmation is bound to. Default: `items`. */
     readonly identity?: unknown;
@@ -28,6 +28,7 @@ const PROBLEMS = {
     swap: "This change would lock out whoever relies on today's values, because none of them stays",
     opening:
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
+    subject: "This change has a subject that probably no token has",
     protection: "This change would end a protection, because the program no longer declares it",
 };
 
@@ -38,21 +39,25 @@ export function formatRefusedRemovals(removals: readonly Removal[], outcome: str
     });
 }
 
+const CONFIRMATIONS = [
+    ["adoption", CONFIRMED_REMOVAL, "confirmedRemoval"],
+    ["protection", CONFIRMED_REMOVAL, "confirmedRemoval"],
+    ["swap", CONFIRMED_LOCKOUT, "confirmedLockout"],
+    ["subject", `${CONFIRMED_LOCKOUT}, unless tokens have this subject`, "confirmedLockout"],
+] as const;
+
 /** An opening needs no warning here: its gate has one for as long as it is open. */
 export function formatConfirmedRemovals(removals: readonly Removal[]): readonly Warning[] {
-    return ["adoption", "protection", "swap"].flatMap((kind): Warning[] => {
-        const lines = formatRemovals(removals, kind);
-        const heading = `${kind === "swap" ? CONFIRMED_LOCKOUT : CONFIRMED_REMOVAL}. Remove ${nameArgument("allowLockout")} after this deployment.`;
-        const text = [heading, ...lines].join("\n");
-        return lines.length === 0
-            ? []
-            : [{ text, kind: kind === "swap" ? "confirmedLockout" : "confirmedRemoval" }];
+    return CONFIRMATIONS.flatMap(([wanted, start, kind]): Warning[] => {
+        const lines = formatRemovals(removals, wanted);
+        const heading = `${start}. Remove ${nameArgument("allowLockout")} after this deployment.`;
+        return lines.length === 0 ? [] : [{ text: [heading, ...lines].join("\n"), kind }];
     });
 }
 
 /** Names every item, however many there are: the confirmation covers them all. */
 function formatRemovals(removals: readonly Removal[], wanted: string): readonly string[] {
-    const [word, sign] = wanted === "opening" ? ["To", "+"] : ["From", "-"];
+    const [word, sign] = ["opening", "subject"].includes(wanted) ? ["To", "+"] : ["From", "-"];
     const formatItem = (item: string): string[] =>
         wrapText(item, LINE_WIDTH - 6).map((line, index) => `  ${index === 0 ? sign : " "} ${line}`);
     return removals

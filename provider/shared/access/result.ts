@@ -5,7 +5,8 @@ import { wrapText } from "../text/wrap";
 import { formatCounts, formatParagraph, LINE_WIDTH, type Counts } from "./table";
 
 export interface Row {
-    readonly sign: "-" | "+";
+    /** "~" is a subject that moves, which counts as a loss and as a gain. */
+    readonly sign: "-" | "+" | "~";
     readonly who: string;
     /** Such as "with their certificates, from anywhere". It may be empty. */
     readonly how: string;
@@ -46,7 +47,7 @@ export function countRows(rows: readonly Row[] = []): Counts {
     const count = (wanted: Row["sign"]): number =>
         new Set(
             rows
-                .filter(({ sign, isRemainder }) => sign === wanted && isRemainder !== true)
+                .filter(({ sign, isRemainder }) => [wanted, "~"].includes(sign) && isRemainder !== true)
                 .map(({ who, caller = who }) => caller),
         ).size;
     return { losses: count("-"), gains: count("+") };

@@ -21,6 +21,8 @@ import { computeLockoutToken, confirmsLosses } from "./confirmation";
 import { formatConfirmedRemovals, type Removal } from "./removals";
 import { toCaller, toRule } from "./entry-rights";
 import { isRange } from "../ranges";
+import { listCorrected, listMistakenSubjects } from "./subjects/mistakes";
+import { movesPipeline } from "./subjects/moves";
 import type { AccessResult, Warning } from "./result";
 import { CONFIRMED_LOCKOUT } from "./table";
 import { nameArgument } from "../text/naming";
@@ -64,6 +66,7 @@ export interface ReviewRequest {
 }
 
 export interface AccessReview {
+    readonly changes: readonly GateChange[];
     /** One for each gate, and a last one with the warnings. */
     readonly results: readonly AccessResult[];
     /** The error that must fail the run, if the change is a lock-out. */
@@ -84,7 +87,10 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
         .map((item) => hideItem(item, change));
     const lockouts = decisions.flatMap(({ refused }) => refused ?? []);
     const toConfirm = decisions.filter(({ needsToken }) => needsToken).map((decision) => decision.change);
-    const removals = (change.removals ?? []).filter(({ items }) => items.length > 0);
+    const removals = [
+        ...changes.flatMap((gateChange) => listMistakenSubjects(gateChange, secretRevision)),
+        ...(change.removals ?? []),
+    ].filter(({ items }) => items.length > 0);
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
     const isTokenUnused =
@@ -105,6 +111,7 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
         ...(isTokenUnused ? [{ text: describeUnusedToken() }] : []),
     ];
     return {
+        changes,
         results: [...tables, { warnings }],
         refusal:
             lockouts.length + unmatched.length + unconfirmed.length === 0
@@ -162,8 +169,24 @@ interface GateDecision {
     readonly warnings: readonly Warning[];
 }
 
-function decideGate(change: GateChange, request: ReviewRequest): GateDecision {
+/** Leaves out the subjects that the change corrects: nobody gets in with them today. */
+function excludeCorrected(change: GateChange, { deployer, lastDeployer }: ReviewRequest): GateChange {
+    const corrected = new Set(
+        listCorrected(change, (entry) => {
+            const identity = deployer?.identify(entry);
+            if (identity === undefined) return undefined;
+            if (identity === deployer?.current) return "now";
+            return [lastDeployer?.identity, lastDeployer?.former].includes(identity) ? "earlier" : undefined;
+        }),
+    );
+    const works = (entry: Entry): boolean => !corrected.has(entry);
+    return { ...change, before: change.before.filter(works), lost: change.lost.filter(works) };
+}
+
+function decideGate(whole: GateChange, request: ReviewRequest): GateDecision {
+    const change = excludeCorrected(whole, request);
     const { gate, before, after } = change;
+    const { deployer } = request;
     const entries: GateEntries = {
         before: before.map(toCaller),
         after: after.map(toRule),
@@ -173,16 +196,25 @@ function decideGate(change: GateChange, request: ReviewRequest): GateDecision {
     const results = new Map(request.protect.map((item) => [item, checkProtection(item, entries)]));
     const listItems = (wanted: Protection): readonly string[] =>
         [...results].filter(([, result]) => result === wanted).map(([item]) => hideItem(item, request));
-    const affected = request.deployer
-        ? findAffectedDeployers(change, request.deployer, request.lastDeployer)
-        : [];
+    const affected = deployer ? findAffectedDeployers(change, deployer, request.lastDeployer) : [];
     const people = request.listPeople ? listLockedOutPeople(change, request.listPeople) : [];
+    const deployers = affected.filter(({ isLockedOut }) => isLockedOut);
+    const [replaced, removed] = [[...listItems("replaced"), ...people], listItems("removed")];
+    const isTotal = losesEverybody(change);
+    const isMove = isTotal && deployer !== undefined && movesPipeline(change);
+    const isDeployerKnown = deployer?.isUnknown !== true && deployer?.isUnanswered !== true;
+    const isProtected = deployers.length + replaced.length + removed.length > 0;
     const found = {
         change,
-        deployers: affected.filter(({ isLockedOut }) => isLockedOut),
-        isTotal: losesEverybody(change),
-        replaced: [...listItems("replaced"), ...people],
-        removed: listItems("removed"),
+        deployers,
+        // Whoever deploys from elsewhere can undo a move that turns out to be wrong.
+        isTotal: isTotal && !(isMove && isDeployerKnown && !isProtected),
+        doubt:
+            isMove && !isDeployerKnown
+                ? `whether Pulumi itself uses this access. The subject may move if ${deployer.source} shows that it does not`
+                : undefined,
+        replaced,
+        removed,
         fix: people.length > 0 ? request.peopleFix : undefined,
     };
     const isConfirmable = found.isTotal || found.replaced.length + found.deployers.length > 0;

@@ -6,6 +6,7 @@ import { findRoleChanges } from "./entry-rights";
 import { formatHow, isHidden, listUnknown, type Entry } from "./gate";
 import type { AccessResult } from "./result";
 import { identifyCaller, listRows } from "./rows";
+import { extractMoves } from "./subjects/moves";
 import { formatParagraph, MAX_NAMES, type AccessEntry } from "./table";
 import { nameArgument } from "../text/naming";
 
@@ -14,7 +15,8 @@ export function describeGateChange(change: GateChange, unsettled: readonly Entry
     const { gate, before, after } = change;
     const { title } = gate;
     const rights = [...change.rights, ...findRoleChanges(change)];
-    const [rows, unknown] = [listRows({ ...change, rights }, unsettled), listUnknown(gate)];
+    const moves = extractMoves({ ...change, rights });
+    const [rows, unknown] = [[...moves.rows, ...listRows(moves.rest, unsettled)], listUnknown(gate)];
     if (unknown.length + rows.length === 0) return { title };
     const changed = new Set(rows.flatMap(({ caller, isRemainder }) => (isRemainder === true ? [] : caller)));
     const unchanged = new Set(before.map(identifyCaller).filter((caller) => !changed.has(caller))).size;

@@ -89,5 +89,5 @@ export function removeMark(message: string): string {
 }
 
 export function hasSign(line: string): boolean {
-    return /^[-+] /.test(line);
+    return /^[-+~] /.test(line);
 }
