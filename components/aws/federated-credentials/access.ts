@@ -4,6 +4,7 @@ import { describeCondition, SHORT_KEY_LENGTH, toAnyOf } from "../../../provider/
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
 import {
     APPLIES,
+    isFullyKnown,
     listAlternatives,
     listExceptions,
     listValues,
@@ -14,6 +15,8 @@ import {
     type Phrase,
 } from "../../../provider/shared/access/gate";
 import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
+import type { Removal } from "../../../provider/shared/access/removals";
+import type { ReviewRequest } from "../../../provider/shared/access/review";
 import { sortDistinct } from "../../../provider/shared/group-by";
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
@@ -274,6 +277,29 @@ function listPatterns(
 /** A value that is present is never empty, which keeps "*" apart from a missing one. */
 export function requirePresence(pattern: string): string {
     return pattern.replace(/^\*+$/, "?*");
+}
+
+/**
+ * Lists the roles whose exclusions newly rule out every token. They have no entry that the review could find fault with.
+ * @param existing the roles that are deployed
+ */
+export function listClosedRoles(
+    { deployed, planned }: ReviewRequest,
+    roles: readonly string[],
+    existing: readonly string[],
+): readonly Removal[] {
+    const listOpen = (gates: readonly Gate[]) =>
+        new Set(gates.flatMap(({ entries }) => entries.flatMap(({ groups = [] }) => groups)));
+    const [before, after] = [listOpen(deployed), listOpen(planned)];
+    return (planned.every(isFullyKnown) ? roles : [])
+        .filter((role) => !after.has(role) && (before.has(role) || !existing.includes(role)))
+        .map((role) => ({
+            kind: "subject",
+            from: `the role "${role}"`,
+            items: [`each of its subjects: ${nameArgument("excludedClaims")} rules out every token`],
+            identity: [],
+            fix: `take what the role is to admit out of ${nameArgument("excludedClaims")}`,
+        }));
 }
 
 /** People sign in by SAML. With OpenID Connect, a subject may be a pipeline's. */

@@ -12,9 +12,9 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { listSamlRoles } from "./access";
 import { createPolicyReader, mayBeStackPolicy } from "../../shared/state/stack-policies";
 import { addDocuments, listAttached, listRecordedPolicies } from "./attachments";
+import { listClosedRoles, listSamlRoles } from "./access";
 import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
 import type { Setting } from "../../shared/access/gains";
@@ -179,6 +179,11 @@ export function declareSignIn(
         peopleFix: `keep the role's old name in ${nameArgument("formerNames")}, and its old session names or source identities beside the new ones, until people have signed in with those. For another ${nameArgument("path")}, or a first source identity, add a role with another name`,
         listOpenings: (change, { children, isOutdated }) => [
             ...listOpenings(change),
+            ...listClosedRoles(
+                change,
+                args.oidc ? [...managed.keys()] : [],
+                filterRoles(children).map(({ suffix }) => suffix),
+            ),
             findLostGuard(args, children),
             findLostSessionName(isOutdated ? change.deployed : [], change.planned),
         ],
