@@ -5,7 +5,6 @@ import { groupBy } from "../../group-by";
 import type { GateChange } from "../compare";
 import { isHidden, readCondition, type Entry } from "../gate";
 import type { Row } from "../result";
-import { identifyRole } from "../rights";
 import { identifyCaller } from "../rows";
 import { isPipeline, JOB_CLAIMS, readSubject, SUBJECT_ATTRIBUTES } from "./issuers";
 
@@ -52,13 +51,13 @@ function isMove(from: Entry, to: Entry): boolean {
     return isPipeline(from) && isPipeline(to) && readSubject(from) !== readSubject(to);
 }
 
-/** Returns a row for each subject that moves while all else stays, and the change without those. */
+/** Returns a row for each subject that moves while the other conditions stay, and the change without those. */
 export function extractMoves(change: GateChange): {
     readonly rows: readonly Row[];
     readonly rest: GateChange;
 } {
     const identify = (entry: Entry): string =>
-        identifyWithout(entry, SUBJECT_ATTRIBUTES) + identifyRole(entry.role) + String(isHidden(entry));
+        identifyWithout(entry, SUBJECT_ATTRIBUTES) + String(isHidden(entry));
     const paired = new Set<Entry>();
     const rows = listReplacements(change).flatMap(({ lost, gained }) => {
         const alike = groupBy(gained, identify);
