@@ -4,7 +4,7 @@ import { reviewAccess, type ReviewRequest } from "../../../provider/shared/acces
 import { toLogEntries, type LogEntry } from "../../../provider/shared/text/marks";
 
 export function printReview(request: ReviewRequest) {
-    const { results, ...review } = reviewAccess(request);
+    const { results, changes: _changes, ...review } = reviewAccess(request);
     return {
         ...review,
         tables: results.flatMap((result) => formatTable(result) ?? []),

@@ -171,7 +171,7 @@ export const KINDS = Object.keys(BASE_ARGS) as Kind[];
 
 /** For each gate, a lock-out that would be a valid first deployment: only the last deployment reveals it. */
 export const REPLACEMENTS: Readonly<Record<Kind, () => object>> = {
-    FederatedCredentials: () => withDeployRole({ subjects: ["typo"] }),
+    FederatedCredentials: () => withDeployRole({ subjects: ["repo:example/typo:*"] }),
     VaultCluster: () => ({ clients: { cidrs: ["10.1.0.0/16"] }, protect: [] }),
     VaultInitialization: () => withAdministrators({ platform: 1 }),
     VaultPki: () => ({ certManager: { boundCidrs: ["10.9.0.0/20"] } }),

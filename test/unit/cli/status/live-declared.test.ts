@@ -59,7 +59,7 @@ describe("the values that the program has declared", () => {
 
     test("are those of the program if a change has not reached the grant", async () => {
         const first = await update(
-            declare("FederatedCredentials", withDeployRole({ subjects: [MAIN, "leaver"] })),
+            declare("FederatedCredentials", withDeployRole({ subjects: [MAIN, "repo:example/leaver:*"] })),
         );
         const transformations = [
             ({ props, opts }: pulumi.ResourceTransformationArgs) => ({
@@ -77,7 +77,7 @@ describe("the values that the program has declared", () => {
     });
 
     test("stay secret, and outlast a refresh in an export with secrets", async () => {
-        const subjects = () => withDeployRole({ subjects: [MAIN, pulumi.secret("hidden")] });
+        const subjects = () => withDeployRole({ subjects: [MAIN, pulumi.secret("repo:example/hidden:*")] });
         const state = await update(declare("FederatedCredentials", subjects));
         const { inputs } = [...state.values()].find(({ name }) => name === "gate-access") ?? {};
         expect(inputs?.grantValues).toContain("gate-deploy");
@@ -98,7 +98,7 @@ describe("the values that the program has declared", () => {
         );
         const { resources } = restoreDeclared(refresh(revealed, /:Role$/, "assumeRolePolicy"));
         expect(resources.find(({ name }) => name === "gate-deploy")?.outputs.assumeRolePolicy).toContain(
-            "hidden",
+            "repo:example/hidden:*",
         );
     });
 });

@@ -52,7 +52,7 @@ test("the value for one gate does not confirm another, and the next refusal prin
 
 test("the value still holds after a gain, but not after a further loss", async () => {
     const stack = await deploy(declare("FederatedCredentials"));
-    const { roles } = withDeployRole({ subjects: ["next"] });
+    const { roles } = withDeployRole({ subjects: ["repo:example/next:*"] });
     const allowLockout = findToken(await tryChange(stack, declare("FederatedCredentials", { roles })));
     const decide = async (other: object) =>
         (await tryChange(stack, declare("FederatedCredentials", { roles: other, allowLockout }))).verdict;

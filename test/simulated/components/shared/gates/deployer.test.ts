@@ -39,12 +39,12 @@ const asRole = (role: string) => signIn(`assumed-role/${role}/session`);
 const tryAs = (stack: TestStack, options: DeployOptions, program: Program) =>
     tryChange({ ...stack, preview: (changed) => stack.preview(changed, options) }, program);
 
-const MISSPELT = withDeployRole({ subjects: ["typo"] }).roles;
+const MISSPELT = withDeployRole({ subjects: ["repo:example/typo:*"] }).roles;
 const { plan } = ROLES;
-const next = { ...ADMIN, subjects: ["next"] };
+const next = { ...ADMIN, subjects: ["repo:example/next:*"] };
 const narrowNext = {
     managedPolicies: { power: "arn:aws:iam::aws:policy/PowerUserAccess" },
-    subjects: ["next"],
+    subjects: ["repo:example/next:*"],
 };
 
 describe("the AWS role that deploys", () => {
@@ -79,11 +79,11 @@ describe("the AWS role that deploys", () => {
 
     test("gets a warning if it loses one of its subjects, or a policy", async () => {
         const wide = withDeployRole({
-            subjects: ["a", "b"],
+            subjects: ["repo:example/a:*", "repo:example/b:*"],
             managedPolicies: { ...narrowNext.managedPolicies, ...READER.managedPolicies },
         }).roles;
         const stack = await deploy(federate(wide), asRole("deploy"));
-        for (const change of [{ subjects: ["a"] }, READER]) {
+        for (const change of [{ subjects: ["repo:example/a:*"] }, READER]) {
             const outcome = await tryChange(stack, federate({ plan, deploy: { ...wide.deploy, ...change } }));
             expect(outcome).toEqual({ verdict: "warned", text: expect.stringContaining("enough to deploy") });
         }

@@ -151,9 +151,9 @@ describe("a role that requires the session name which 0.6.0 tried by itself", ()
 
 test("a subject that the plugin of 0.3.0 has encrypted is not printed when it goes", async () => {
     const { specialSigKey, specialSecretSig } = pulumi.runtime;
-    const state = downgrade(await deploy(sso(withDeployRole({ subjects: [MAIN, "hush"] }))));
+    const state = downgrade(await deploy(sso(withDeployRole({ subjects: [MAIN, "repo:example/hush:*"] }))));
     const encrypted = JSON.parse(JSON.stringify([...state.values()]), (_key, value: unknown) =>
-        value === "hush" ? { [specialSigKey]: specialSecretSig, value } : value,
+        value === "repo:example/hush:*" ? { [specialSigKey]: specialSecretSig, value } : value,
     ) as Stored[];
     expect((await run(toState(encrypted), sso())).printed.match(/^[-+] .*/gm)).toEqual(["- [secret]"]);
 });
@@ -291,7 +291,9 @@ describe("after a failed update", () => {
             callers: report.gates.flatMap(({ entries }) => entries.map(({ who }) => who)),
         };
     }
-    const withContractor = sso({ roles: { ...ROLES, contractor: { ...READER, subjects: ["eve"] } } });
+    const withContractor = sso({
+        roles: { ...ROLES, contractor: { ...READER, subjects: ["repo:example/eve:*"] } },
+    });
     const usual = [...ROLES.plan.subjects, MAIN];
     const denyDeletions = async (state: State, program: Program): Promise<State> =>
         new Map([...state, ...(await deploy(program, state))]);
@@ -314,7 +316,10 @@ describe("after a failed update", () => {
         [
             "a half-added subject",
             async () =>
-                failBeforeRecord(await deploy(sso()), sso(withDeployRole({ subjects: [MAIN, "eve"] }))),
+                failBeforeRecord(
+                    await deploy(sso()),
+                    sso(withDeployRole({ subjects: [MAIN, "repo:example/eve:*"] })),
+                ),
         ],
         [
             "a failed revert of a half-added role",
@@ -322,9 +327,9 @@ describe("after a failed update", () => {
         ],
     ])("%s is counted until an update finishes", async (_title, fail) => {
         const failed = await fail();
-        expect(assess(failed)).toEqual({ state: "attention", callers: ["eve", ...usual] });
+        expect(assess(failed)).toEqual({ state: "attention", callers: ["repo:example/eve:*", ...usual] });
         const { printed, state } = await run(failed, sso());
-        expect(printed).toMatch(/1 loses access.*\n- eve: [^]*did not finish/);
+        expect(printed).toMatch(/1 loses access.*\n- repo:example\/eve:\*: [^]*did not finish/);
         expect(assess(state)).toEqual({ state: "ok", callers: usual });
         expect(await run(state, sso())).toMatchObject({ printed: "", steps: [] });
     });

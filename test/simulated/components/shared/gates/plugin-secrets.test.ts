@@ -20,6 +20,7 @@ useGates();
 
 const schema = readGeneratedSchema();
 const hush = pulumi.secret("hush");
+const subject = pulumi.secret("repo:hush/*");
 const subjects = (...all: unknown[]) => withDeployRole({ subjects: all });
 
 async function construct(kind: Kind, changes: object, warning?: string) {
@@ -34,13 +35,13 @@ async function construct(kind: Kind, changes: object, warning?: string) {
 }
 
 test.each<[string, Kind, object, object, string]>([
-    ["an added subject", "FederatedCredentials", {}, subjects(MAIN, hush), "+ [secret]"],
-    ["a removed subject", "FederatedCredentials", subjects(MAIN, hush, "eve"), {}, "- eve"],
-    ["a replaced subject", "FederatedCredentials", subjects(hush), {}, "would lock out"],
+    ["an added subject", "FederatedCredentials", {}, subjects(MAIN, subject), "+ [secret]"],
+    ["a removed subject", "FederatedCredentials", subjects(MAIN, subject, "repo:eve/*"), {}, "- repo:eve"],
+    ["a replaced subject", "FederatedCredentials", subjects(subject), {}, "would lock out"],
     [
         "a protected subject",
         "FederatedCredentials",
-        { ...subjects(MAIN, hush), protect: [hush] },
+        { ...subjects(MAIN, subject), protect: [subject] },
         {},
         "- [secret]",
     ],

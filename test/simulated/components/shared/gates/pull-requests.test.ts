@@ -69,7 +69,11 @@ describe("a lock-out", () => {
         ["GitHub's numbered subject too early", github([MAIN]), github([NUMBERED])],
         ["a protected role without its only policy", saml(), admin({ managedPolicies: {} })],
         ["another client id", github([MAIN]), github([MAIN], { oidc: { ...GITHUB, clientIds: ["aws"] } })],
-        ["two merged removals of one subject each", github([MAIN, "ops"]), github(["new"])],
+        [
+            "two merged removals of one subject each",
+            github([MAIN, "repo:example/ops:*"]),
+            github(["repo:example/new:*"]),
+        ],
         ["a typo in the clients' range", cluster(), ranges("10.1.0.0/16")],
         ["protected tunnels switched off", cluster({ enableSsm: true }), cluster({ protect: ["tunnels"] })],
         ["another certificate for the only administrator", admins(), admins({ platform: 1 })],
@@ -138,10 +142,10 @@ describe("a lock-out", () => {
             key({ keyOptions: 'restrict,pty,expiry-time="20900101"' }),
         ],
         [
-            "a pattern narrowed to a typo",
+            "a pattern narrowed to a wrong branch",
             "reduces access for deploy",
             github([ANY_BRANCH]),
-            github([`${MAIN}n`]),
+            github([`${MAIN}-old`]),
         ],
         [
             "an administrator renamed",

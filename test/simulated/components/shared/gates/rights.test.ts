@@ -151,7 +151,7 @@ test("a policy that does not exist yet raises no alarm, and hides no lock-out", 
                 extend(subject),
             )
         ).verdict;
-    expect([await decide(MAIN), await decide("typo")]).toEqual(["passed", "refused"]);
+    expect([await decide(MAIN), await decide("repo:example/typo:*")]).toEqual(["passed", "refused"]);
 });
 
 test("a secret policy is printed neither when it comes nor when it goes", async () => {
@@ -174,7 +174,7 @@ test("a policy may depend on its own role", async () => {
     expect(policies.map((policy) => stack.admits("sso", { subject: MAIN, policy }))).toEqual([true, false]);
 });
 
-test("one typo among 25 roles takes three lines", async () => {
+test("one move among 25 roles takes two lines", async () => {
     const declareRoles = (branch: string) => {
         const roles = Array.from(
             { length: 25 },
@@ -191,10 +191,9 @@ test("one typo among 25 roles takes three lines", async () => {
         );
         return declare("FederatedCredentials", { roles: Object.fromEntries(roles), protect: [] });
     };
-    expect((await tryPullRequest(declareRoles("main"), declareRoles("mian"))).text.split("\n")).toEqual([
+    expect((await tryPullRequest(declareRoles("main"), declareRoles("trunk"))).text.split("\n")).toEqual([
         'Who gets in at AWS sign-in "gate": 1 loses access, 1 gains, 24 unchanged',
-        "- repo:example/app7:ref:refs/heads/main: as role app7",
-        "+ repo:example/app7:ref:refs/heads/mian: as role app7",
+        "~ role app7: refs/heads/main → refs/heads/trunk",
     ]);
 }, 60_000);
 
@@ -248,20 +247,25 @@ test.each(["managedPolicies", "inlinePolicies"])(
 );
 
 test.each<[string, object, object, string]>([
-    ["no policy", {}, { subjects: ["ada"] }, "warned"],
-    ["only a denial", inline({ stop: toPolicy("Deny", "*") }), { ...READER, subjects: ["typo"] }, "warned"],
-    ["a policy", READER, { subjects: ["ada"] }, "passed"],
+    ["no policy", {}, { subjects: ["repo:example/ada:*"] }, "warned"],
+    [
+        "only a denial",
+        inline({ stop: toPolicy("Deny", "*") }),
+        { ...READER, subjects: ["repo:example/typo:*"] },
+        "warned",
+    ],
+    ["a policy", READER, { subjects: ["repo:example/ada:*"] }, "passed"],
 ])("one of two roles is locked out, and the other has %s", async (_title, other, changed, verdict) => {
     const declareRoles = (first: object) =>
         declare("FederatedCredentials", {
-            roles: { first, second: { ...other, subjects: ["bob"] } },
+            roles: { first, second: { ...other, subjects: ["repo:example/bob:*"] } },
             protect: [],
         });
     const outcome = await tryPullRequest(
-        declareRoles({ ...READER, subjects: ["ada"] }),
+        declareRoles({ ...READER, subjects: ["repo:example/ada:*"] }),
         declareRoles(changed),
     );
-    expect([outcome.verdict, outcome.text.includes("unchanged only for bob")]).toEqual([
+    expect([outcome.verdict, outcome.text.includes("unchanged only for repo:example/bob")]).toEqual([
         verdict,
         verdict === "warned",
     ]);

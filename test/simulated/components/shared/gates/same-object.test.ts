@@ -117,7 +117,7 @@ describe("a role with a secret policy", () => {
                 withRole(
                     ["s3:Get"],
                     ["hush:A"],
-                    subjects(() => pulumi.secret("repo:example/hush:ref:a")),
+                    subjects(() => pulumi.secret("repo:example/hush:ref:refs/heads/a")),
                 ),
                 /^\+ \[secret\]$/m,
             ],

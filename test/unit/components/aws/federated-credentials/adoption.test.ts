@@ -20,7 +20,7 @@ const SHARED = { adoptArn: undefined, existingArn: ARN };
 function trust(conditions = {}, ...others: object[]): string {
     const Condition = {
         StringEquals: { [`${HOST}:aud`]: "sts" },
-        StringLike: { [`${HOST}:sub`]: "shop:*" },
+        StringLike: { [`${HOST}:sub`]: "repo:a/shop:*" },
         ...conditions,
     };
     const own = {
@@ -82,7 +82,7 @@ async function up(
     const args = {
         oidc: { issuer: `https://${HOST}`, clientIds: ["sts"], adoptArn: ARN, ...oidc },
         roles: {
-            deploy: { subjects: ["shop:*"], managedPolicies: { admin: ADMIN }, ...role },
+            deploy: { subjects: ["repo:a/shop:*"], managedPolicies: { admin: ADMIN }, ...role },
             ...(roles as object),
         },
         deletionProtection: false,
@@ -128,12 +128,17 @@ describe("an adopted role", () => {
     ])("that is declared faithfully prints nothing, with a policy that is %s", async (_kind, getArn) => {
         account.role.permissionsBoundary = BOUNDARY;
         const role = { managedPolicies: { admin: getArn() }, permissionsBoundary: BOUNDARY };
-        const first = await up(NONE, { ...role, adopt: true }, {}, { protect: ["deploy", "shop:main"] });
+        const first = await up(
+            NONE,
+            { ...role, adopt: true },
+            {},
+            { protect: ["deploy", "repo:a/shop:ref:refs/heads/main"] },
+        );
         const again = await up(
             first.state,
             { ...role, adopt: true },
             {},
-            { protect: ["deploy", "shop:main"] },
+            { protect: ["deploy", "repo:a/shop:ref:refs/heads/main"] },
         );
         const ended = await up(again.state, role);
         const later = await up(ended.state, role);
@@ -170,8 +175,8 @@ describe("an adopted role", () => {
     });
 
     test.each([
-        { subjects: ["shop:*", "blog:*"] },
-        { claims: { ref: ["main"] } },
+        { subjects: ["repo:a/shop:*", "repo:a/blog:*"] },
+        { claims: { ref: ["refs/heads/main"] } },
         { allowSessionTags: true },
         { permissionsBoundary: BOUNDARY },
         { description: "Deploys" },
@@ -189,9 +194,9 @@ describe("an adopted role", () => {
             { assumeRolePolicy: trust({ StringNotLike: { [`${HOST}:sub`]: "*:pull_request" } }) },
         ],
         [
-            "ref is main",
+            "ref is refs/heads/main",
             "ref (any)",
-            { assumeRolePolicy: trust({ "ForAnyValue:StringLike": { [`${HOST}:ref`]: "main" } }) },
+            { assumeRolePolicy: trust({ "ForAnyValue:StringLike": { [`${HOST}:ref`]: "refs/heads/main" } }) },
         ],
         [
             "Bool aws:securetransport",
@@ -229,8 +234,8 @@ describe("an adopted role", () => {
     });
 
     test("that admits any subject is told to list them, because no argument says that", async () => {
-        account.role.assumeRolePolicy = trust({ StringLike: { [`${HOST}:ref`]: "main" } });
-        const [state, role] = [await adopt(), { claims: { ref: ["main"] } }];
+        account.role.assumeRolePolicy = trust({ StringLike: { [`${HOST}:ref`]: "refs/heads/main" } });
+        const [state, role] = [await adopt(), { claims: { ref: ["refs/heads/main"] } }];
         const { printed, allowLockout } = await up(state, role);
         expect(printed).toContain("the subject * (`subjects`) To fix it: a role must list its subjects");
         expect((await up(state, role, {}, { allowLockout })).refusal).toBeUndefined();
@@ -277,7 +282,7 @@ describe("an adopted role", () => {
     });
 
     test("whose test of the subject has no argument is not said to admit every subject", async () => {
-        const StringEqualsIgnoreCase = { [`${HOST}:sub`]: "shop:main" };
+        const StringEqualsIgnoreCase = { [`${HOST}:sub`]: "repo:a/shop:ref:refs/heads/main" };
         account.role.assumeRolePolicy = trust({ StringLike: {}, StringEqualsIgnoreCase });
         const { printed } = await up(await adopt());
         expect(printed).toContain("- the condition StringEqualsIgnoreCase");
@@ -297,7 +302,7 @@ describe("an adopted role", () => {
     });
 
     test("does not reveal the subject that a secret replaces", async () => {
-        const { printed } = await up(await adopt(), { subjects: [pulumi.secret("shpo:*")] });
+        const { printed } = await up(await adopt(), { subjects: [pulumi.secret("repo:a/blog:*")] });
         expect(printed).toContain("[secret] (`subjects`)");
         expect(printed).not.toContain("shop:");
     });
@@ -323,8 +328,8 @@ describe("an adopted role", () => {
         for (const [urn, each] of state)
             if (each.name === "ci-access") state.set(urn, { ...each, outputs: { ...each.outputs, access } });
         expect((await up(state, { adopt: true })).printed).toBe("");
-        expect((await up(state, { subjects: ["shop:main"] })).printed).toContain(
-            "access with the subject shop:*",
+        expect((await up(state, { subjects: ["repo:a/shop:ref:refs/heads/main"] })).printed).toContain(
+            "access with the subject repo:a/shop:*",
         );
     });
 
@@ -333,7 +338,7 @@ describe("an adopted role", () => {
             {},
             { Effect: "Allow", Action: "sts:AssumeRole", Principal: { AWS: "111122223333" } },
         );
-        const others = { roles: { plan: { subjects: ["blog"] } } };
+        const others = { roles: { plan: { subjects: ["repo:a/blog:*"] } } };
         const { state } = await up(NONE, { adopt: true }, { clientIds: ["sts", "new"] }, others);
         expect((await up(state, { adopt: true }, { clientIds: ["new"] }, others)).printed).toMatch(
             /^This change would lock out deploy/,
@@ -344,10 +349,14 @@ describe("an adopted role", () => {
     });
 
     test("cannot lose a subject in `protect`, even with a confirmation", async () => {
-        const [state, role, protect] = [await adopt(), { subjects: ["shop:mian"] }, ["shop:main"]];
+        const [state, role, protect] = [
+            await adopt(),
+            { subjects: ["repo:a/shop:ref:refs/heads/next"] },
+            ["repo:a/shop:ref:refs/heads/main"],
+        ];
         const { allowLockout } = await up(state, role, {}, { protect });
         expect((await up(state, role, {}, { protect, allowLockout })).printed).toContain(
-            "would lock out shop:main",
+            "would lock out repo:a/shop:ref:refs/heads/main",
         );
     });
 
@@ -369,7 +378,10 @@ describe("an adopted role", () => {
 
     test("does not reveal a subject that the program has as a secret", async () => {
         account.role.managedPolicyArns = [];
-        const { printed, state } = await up(NONE, { adopt: true, subjects: [pulumi.secret("shop:*")] });
+        const { printed, state } = await up(NONE, {
+            adopt: true,
+            subjects: [pulumi.secret("repo:a/shop:*")],
+        });
         const record = [...state.values()].find(({ name }) => name === "ci-access");
         expect(printed).toContain("+ [secret]");
         expect(JSON.stringify([printed, record?.outputs.access])).not.toContain("shop:");
@@ -417,7 +429,7 @@ describe("a provider with another team's client ID and tag", () => {
         const { state, reads, printed } = await up(NONE, {}, SHARED);
         expect(reads).toContain("ci-provider");
         expect(printed).toMatch(
-            /1 gains access \+ shop:\*: .*client sts \+ role deploy: AdministratorAccess$/,
+            /1 gains access \+ repo:a\/shop:\*: .*client sts \+ role deploy: AdministratorAccess$/,
         );
         expect((await up(state)).refusal).toContain("the client ID theirs");
         expect((await up(state, {}, { ...SHARED, clientIds: ["sts", "new"] })).printed).toContain(
@@ -448,19 +460,23 @@ test("a SAML provider keeps its signing keys, and its owner may rotate them", as
 });
 
 describe("claims", () => {
-    const onMain = { claims: { ref: ["main"] } };
-    const many = (count: number) => Array.from({ length: count }, (_item, index) => String(index));
+    const onMain = { claims: { ref: ["refs/heads/main"] } };
+    const many = (count: number) => Array.from({ length: count }, (_item, index) => `refs/tags/${index}`);
 
     test.each<[object, object, RegExp]>([
-        [{}, NO_PULLS, /^Who .* 1 loses access .*\+ shop:\*: as role deploy, except \*:pull_request/],
+        [{}, NO_PULLS, /^Who .* 1 loses access .*\+ repo:a\/shop:\*: as role deploy, except \*:pull_request/],
         [NO_PULLS, {}, /^Who .* 1 gains access .*including \*:pull_request/],
         [NO_PULLS, NO_PULLS, /^$/],
-        [{}, { excludedClaims: { sub: ["blog:*"] } }, /^$/],
-        [{}, { excludedClaims: { sub: ["s*"] } }, /^This change would lock out everybody/],
-        [{}, { excludedClaims: { sub: ["*:main"] } }, /^This change would lock out shop:main/],
-        [{}, onMain, /^Who .*ref main.*reduces access for shop:main/],
-        [onMain, { claims: { ref: ["mian"] } }, /^This change would lock out everybody/],
-        [onMain, { excludedClaims: { ref: ["ma*"] } }, /^This change would lock out everybody/],
+        [{}, { excludedClaims: { sub: ["repo:a/blog:*"] } }, /^$/],
+        [{}, { excludedClaims: { sub: ["repo:*"] } }, /^This change would lock out everybody/],
+        [
+            {},
+            { excludedClaims: { sub: ["*/main"] } },
+            /^This change would lock out repo:a\/shop:ref:refs\/heads\/main/,
+        ],
+        [{}, onMain, /^Who .*ref refs\/heads\/main.*reduces access for repo:a\/shop:ref/],
+        [onMain, { claims: { ref: ["refs/heads/next"] } }, /^This change would lock out everybody/],
+        [onMain, { excludedClaims: { ref: ["refs/heads/ma*"] } }, /^This change would lock out everybody/],
         [{ claims: { ref: ["*"] } }, {}, /^Who .* 1 gains access/],
         [
             { claims: { ref: many(20), actor: many(20) } },
@@ -469,18 +485,22 @@ describe("claims", () => {
         ],
     ])("change from %j to %j", async (before, after, printed) => {
         const { state } = await up(NONE, before);
-        expect((await up(state, after, {}, { protect: ["shop:main"] })).printed).toMatch(printed);
+        expect(
+            (await up(state, after, {}, { protect: ["repo:a/shop:ref:refs/heads/main"] })).printed,
+        ).toMatch(printed);
     });
 
     test("of one role are not shown as dropped from another", async () => {
-        const plan = (claims?: object) => ({ roles: { plan: { subjects: ["shop:*"], claims } } });
-        const both = { ref: ["main"], actor: ["bot"], workflow: ["ci"], environment: ["prod"] };
-        const { state } = await up(NONE, { claims: { repository: ["shop"] } }, {}, plan(both));
+        const plan = (claims?: object) => ({ roles: { plan: { subjects: ["repo:a/shop:*"], claims } } });
+        const both = { ref: ["refs/heads/main"], actor: ["bot"], workflow: ["ci"], environment: ["prod"] };
+        const { state } = await up(NONE, { claims: { repository: ["a/shop"] } }, {}, plan(both));
         expect((await up(state, {}, {}, plan())).printed).not.toMatch(/as role plan[^+]*repository \(any\)/);
     });
 
     test.each(["claims", "excludedClaims"])("in %s stay secret", async (argument) => {
-        const { printed, state } = await up(NONE, { [argument]: { ref: [pulumi.secret("hidden")] } });
+        const { printed, state } = await up(NONE, {
+            [argument]: { ref: [pulumi.secret("refs/heads/hidden")] },
+        });
         const record = [...state.values()].find(({ name }) => name === "ci-access");
         expect(printed).toContain("+ [secret]");
         expect(readAccess(record?.outputs)).toMatchObject({ gates: [{ entries: [] }] });

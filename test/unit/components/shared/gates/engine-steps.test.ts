@@ -41,7 +41,7 @@ const allow = (Action: string, Resource: pulumi.Input<string> = "*") => ({
     Version: "2012-10-17",
     Statement: [{ Effect: "Allow", Action, Resource }],
 });
-const LEAVER = withDeployRole({ subjects: [MAIN, "leaver"] });
+const LEAVER = withDeployRole({ subjects: [MAIN, "repo:example/leaver:*"] });
 
 describe("a grant that keeps its old outputs", () => {
     const withPolicy = (action: string) => () =>
@@ -166,14 +166,14 @@ describe("a grant that keeps its old outputs", () => {
         const stack = await deploy(federate());
         const newResource = ({ name }: pulumi.runtime.MockResourceArgs) =>
             name === "gate-audit" ? { id: "" } : undefined;
-        const added = federate({ roles: { ...ROLES, audit: { subjects: ["bob"] } } });
+        const added = federate({ roles: { ...ROLES, audit: { subjects: ["repo:example/bob:*"] } } });
         await expect(stack.update(added, { mocks: { newResource } })).rejects.toThrow(
             "change of gate-audit, so it stops",
         );
     });
 
     test("keeps a secret subject out of the record's plain part", async () => {
-        const secret = () => withDeployRole({ subjects: [MAIN, pulumi.secret("leaver")] });
+        const secret = () => withDeployRole({ subjects: [MAIN, pulumi.secret("repo:example/leaver:*")] });
         const stack = await deploy(federate(secret));
         await stack.update(federate({}, skipping(/:Role$/)));
         expect(JSON.stringify(readRecord(stack)?.secretAccess)).toContain("leaver");
@@ -292,7 +292,10 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
             const policies = each.map(
                 (action, index) => [`p${index}`, { ...allow(action), Statement: Statement(action) }] as const,
             );
-            return [name, { subjects: [name], inlinePolicies: Object.fromEntries(policies) }] as const;
+            return [
+                name,
+                { subjects: [`repo:example/${name}:*`], inlinePolicies: Object.fromEntries(policies) },
+            ] as const;
         });
         return federate({ roles: { ...ROLES, ...Object.fromEntries(roles) } }, opts);
     };
@@ -357,8 +360,10 @@ describe("a grant whose inputs are not remembered", () => {
     });
 
     test("shows a leaver who keeps another role", async () => {
-        const plan = { ...ROLES.plan, subjects: ["leaver"] };
-        const before = federate({ roles: { deploy: { ...ADMIN, subjects: [MAIN, "leaver"] }, plan } });
+        const plan = { ...ROLES.plan, subjects: ["repo:example/leaver:*"] };
+        const before = federate({
+            roles: { deploy: { ...ADMIN, subjects: [MAIN, "repo:example/leaver:*"] }, plan },
+        });
         const stack = await deploy(before);
         await forgetInputs(stack, before);
         const partial = federate({ roles: { ...ROLES, plan } }, skipping(/:Role$/));
@@ -380,7 +385,7 @@ describe("a grant whose inputs are not remembered", () => {
                 ? {
                       assumeRolePolicy: String(assumeRolePolicy).replace(
                           `"${MAIN}"`,
-                          `"${MAIN}","leaver","eve"`,
+                          `"${MAIN}","repo:example/leaver:*","eve"`,
                       ),
                   }
                 : undefined,
@@ -536,26 +541,26 @@ describe("an update in which the question who deploys fails", () => {
         },
     };
     const open = { protect: [] };
-    const MISSPELT = { ...open, ...withDeployRole({ subjects: ["mian"] }) };
+    const MOVED = { ...open, ...withDeployRole({ subjects: ["repo:example/other:*"] }) };
 
     test("refuses a lock-out of any role until it is confirmed, and passes the rest", async () => {
         const stack = await deploy(federate(open), { mocks });
         await stack.update(federate(open));
         await stack.update(federate({ ...open, ...LEAVER }));
         await stack.update(federate(open));
-        expect((await tryChange(stack, federate(MISSPELT))).verdict).not.toBe("refused");
-        const refusal = await stack.update(federate(MISSPELT)).then(() => "", String);
+        expect((await tryChange(stack, federate(MOVED))).verdict).not.toBe("refused");
+        const refusal = await stack.update(federate(MOVED)).then(() => "", String);
         expect(refusal).toMatch(/lock out deploy.*may be using this access/s);
         await stack.update(
-            federate({ ...MISSPELT, allowLockout: /allowLockout:\s+"(.+?)"/.exec(refusal)?.[1] }),
+            federate({ ...MOVED, allowLockout: /allowLockout:\s+"(.+?)"/.exec(refusal)?.[1] }),
         );
     });
 
     test("protects only the last deployer, if there is one", async () => {
         const call = () => ({ arn: "arn:aws:sts::123456789012:assumed-role/plan/run" });
         const stack = await deploy(federate(open), { mocks: { call } });
-        await stack.update(federate(MISSPELT), { mocks });
-        expect(JSON.stringify(readRecord(stack))).toContain("mian");
+        await stack.update(federate(MOVED), { mocks });
+        expect(JSON.stringify(readRecord(stack))).toContain("example/other");
     });
 });
 

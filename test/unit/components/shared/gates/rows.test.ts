@@ -45,7 +45,10 @@ const saml = (more: object) => () => ({
 const key = (keyOptions: string) => ({ keyOptions });
 const list = (prefix: string) => Array.from({ length: 17 }, (_, index) => `${prefix}${index}`);
 const actors = (...more: string[]) => ({
-    ...role({ subjects: list("repo:example/"), claims: { actor: [...list("someone-"), ...more] } }),
+    ...role({
+        subjects: list("repo:example/shop:environment:e"),
+        claims: { actor: [...list("someone-"), ...more] },
+    }),
     protect: [],
 });
 const administrators = (...others: object[]) => ({

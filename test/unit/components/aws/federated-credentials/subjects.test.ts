@@ -1,0 +1,270 @@
+/** Subjects that move, and subjects that no token has. */
+import { describe, expect, test } from "@jest/globals";
+import * as pulumi from "@pulumi/pulumi";
+import { describeGate, type TrustingRole } from "../../../../../components/aws/federated-credentials/access";
+import { readCondition } from "../../../../../provider/shared/access/gate";
+import { formatTable } from "../../../../../provider/shared/access/result";
+import { reviewAccess, type ReviewRequest } from "../../../../../provider/shared/access/review";
+import { deploy } from "../../../../../sdk/testing";
+import { ADMIN, declare, findToken, tryChange, useGates, withWorkloads } from "../../shared/gates/programs";
+
+useGates();
+
+const HUB = "token.actions.githubusercontent.com";
+const SHOP = "repo:example/shop";
+const NUMBERED = "repo:example@12/shop@34";
+const LAB = "project_path:example/team/shop";
+const WORKSPACE = "organization:example:project:Default Project:workspace:shop";
+const on = (branch: string, repository = SHOP) => `${repository}:ref:refs/heads/${branch}`;
+const [MAIN, MASTER] = [on("main"), on("master")];
+
+type Role = string | string[] | Omit<TrustingRole, "name">;
+const DEPLOYER: NonNullable<ReviewRequest["deployer"]> = {
+    identify: ({ conditions }) => readCondition(conditions.role),
+    current: undefined,
+    source: "STS",
+};
+
+/** Returns the refusal, or else the table and the warnings. */
+function review(
+    before: Role | undefined,
+    after: Role,
+    more: Partial<ReviewRequest> = {},
+    host = HUB,
+): string {
+    const toGate = (role: Role) =>
+        describeGate("it", { oidc: { issuer: `https://${host}`, clientIds: ["sts"] } }, [
+            {
+                name: "ci",
+                ...(typeof role === "string" || Array.isArray(role) ? { subjects: [role].flat() } : role),
+            },
+        ]);
+    const { refusal, results } = reviewAccess({
+        deployed: before === undefined ? [] : [toGate(before)],
+        planned: [toGate(after)],
+        protect: [],
+        deployer: DEPLOYER,
+        allowLockout: undefined,
+        now: new Date(),
+        ...more,
+    });
+    const texts = results.flatMap((each) => [
+        formatTable(each),
+        ...(each.warnings ?? []).map(({ text }) => text),
+    ]);
+    return (refusal?.message ?? texts.join(" ")).replaceAll(/\s+(~ {3})?/g, " ").trim();
+}
+const PASSES = /^Who gets in/;
+
+describe("a pipeline's subject", () => {
+    test.each([
+        [MASTER, MAIN, "refs/heads/master → refs/heads/main"],
+        [MAIN, `${SHOP}:environment:production`, "refs/heads/main → environment:production"],
+        [MAIN, on("main", NUMBERED), `${MAIN} → ${on("main", NUMBERED)}`],
+        [on("release-1"), on("release-2"), "refs/heads/release-1 → refs/heads/release-2"],
+    ])("moves from %s to %s, as one row", (before, after, row) => {
+        expect(review(before, after)).toBe(
+            `Who gets in at AWS sign-in "it": 1 loses access, 1 gains ~ role ci: ${row}`,
+        );
+    });
+
+    test("is paired with the nearest of several", () => {
+        const blog = "repo:example/blog";
+        expect(review([MASTER, on("master", blog)], [MAIN, on("main", blog)])).toContain(
+            `${MASTER} → ${MAIN}`,
+        );
+    });
+
+    test.each<[string, Partial<ReviewRequest>]>([
+        ["its role deploys", { deployer: { ...DEPLOYER, current: "ci" } }],
+        ["its role has deployed last", { lastDeployer: { identity: "ci", added: [] } }],
+        ["AWS has not said who deploys", { deployer: { ...DEPLOYER, isUnanswered: true } }],
+        ["the gate cannot tell who deploys", { deployer: undefined }],
+        ["its role is protected", { protect: ["ci"] }],
+    ])("stays if %s", (_title, more) => {
+        expect(review(MASTER, MAIN, more)).toMatch(/^This change would lock out everybody/);
+    });
+
+    test("stays if the provider or the session changes too, and so does a person's", () => {
+        const provider = { oidc: { issuer: `https://${HUB}/example`, clientIds: ["sts"] } };
+        const planned = [describeGate("it", provider, [{ name: "ci", subjects: [MAIN] }])];
+        const lab = (branch: string) => `${LAB}:ref_type:branch:ref:${branch}`;
+        for (const text of [
+            review(MASTER, MAIN, { planned }),
+            review(MASTER, { subjects: [MAIN], sessionNames: ["ci"] }),
+            review("ada", "grace", {}, "sso.example.org"),
+            review(["12", lab("master")], lab("main"), {}, "gitlab.com"),
+        ])
+            expect(text).toMatch(/^This change would lock out everybody/);
+        expect(review(lab("master"), lab("main"), {}, "git.example.org")).toMatch(PASSES);
+    });
+});
+
+describe("a first deployment", () => {
+    const list = (host: string, text: string) => text.split(/\s*\|\s*/).map((subject) => [host, subject]);
+
+    test.each([
+        ...list(
+            HUB,
+            `repo:shop:* | ${SHOP} | ${SHOP}: | example/shop:* | ${SHOP}:ref:main | ${SHOP}:refs/heads/main | ${SHOP}/*
+            | repo:example/*:ref:main | ${SHOP}:pull_request:* | ${SHOP}:pull-request | ${SHOP}:environment:a:b
+            | repo:example@12/shop:* | ${SHOP}.git:* | ${SHOP}:enviroment:a:job_workflow_ref:* | ${MAIN} x`,
+        ),
+        ...[`${HUB}/example`, "token.actions.example.ghe.com", "git.example.org/_services/token"].map(
+            (host) => [host, SHOP],
+        ),
+        ...list(
+            "gitlab.com",
+            `${LAB} | ${LAB}:ref:main | ${LAB}:ref_type:branch:ref:refs/heads/main | ${MAIN}`,
+        ),
+        ...list(
+            "app.terraform.io",
+            `${WORKSPACE} | ${WORKSPACE}:run_phase:destroy | organization:example:workspace:shop:*`,
+        ),
+    ])("at %s refuses the form of %s", (host, subject) => {
+        expect(review(undefined, subject, {}, host)).toContain("the issuer's subjects are");
+    });
+
+    test.each([
+        ...list(
+            HUB,
+            `${SHOP}:* | repo:example/* | ${SHOP}* | repo:example@12/* | repo:example@*/shop@*:* | ${SHOP}:pull_request
+            | ${SHOP}:ref:refs/tags/v?.* | ${SHOP}:environment:Production | ${SHOP}:environment:a%3Ab | ${on("maint")}
+            | ${on("release-*")} | ${SHOP}:environment:staging2 | ${SHOP}:environment:west | repository_owner_id:12:*
+            | ${SHOP}:environment:prod:job_workflow_ref:example/ci/* | ${SHOP}:workflow:deploy`,
+        ),
+        ...list(
+            "gitlab.com",
+            `${LAB}:* | ${LAB}:ref_type:tag:ref:v* | project_id:34:ref_type:branch:ref:main | 12`,
+        ),
+        ...list(
+            "app.terraform.io",
+            `${WORKSPACE}:run_phase:* | organization:example:* | organization:example:module:vpc:operation:test_run
+            | organization:example:project:a:stack:b:deployment:c:operation:plan`,
+        ),
+        ["sso.example.org", SHOP],
+    ])("at %s takes %s", (host, subject) => {
+        expect(review(undefined, subject, {}, host)).toMatch(PASSES);
+    });
+
+    test.each<[Role, string]>([
+        [on("mian"), "main"],
+        [on("Main"), "main"],
+        [on("relase/*"), "release"],
+        [`${SHOP}:environment:prodution`, "production"],
+        [`${SHOP}:environment:prdo`, "prod"],
+        [{ subjects: [`${SHOP}:*`], claims: { ref: ["refs/heads/mastre"] } }, "master"],
+    ])("takes %j for a typo of %s", (role, meant) => {
+        expect(review(undefined, role)).toContain(`looks like a typo for "${meant}"`);
+    });
+});
+
+test.each<[string, Role, Role, boolean]>([
+    ["two swapped letters", MAIN, on("main", "repo:example/shpo"), true],
+    ["another case", MAIN, on("main", "repo:Example/shop"), true],
+    ["a digit of an ID", on("main", NUMBERED), on("main", "repo:example@12/shop@43"), true],
+    ["a typo in a move", MASTER, on("main", "repo:exmple/shop"), true],
+    ["another separator", on("team/a"), on("team-a"), true],
+    ["a sibling", on("app-a"), [on("app-a"), on("app-b")], false],
+    ["a sibling in a move", MASTER, [MAIN, on("main", `${SHOP}s`)], false],
+])("%s: %j to %j is a typo: %s", (_title, before, after, isTypo) => {
+    expect(review(before, after)).toMatch(isTypo ? /looks like a typo/ : PASSES);
+});
+
+test.each<[string, Omit<TrustingRole, "name">, string | undefined]>([
+    [MAIN, { claims: { ref: ["refs/heads/next"] } }, "ref"],
+    [MAIN, { excludedClaims: { ref: ["refs/heads/*"] } }, "ref"],
+    [`${SHOP}:*`, { claims: { ref: ["main"] } }, "ref"],
+    [MAIN, { claims: { environment: ["production"] } }, "environment"],
+    [`${SHOP}:environment:a`, { claims: { environment: ["b"] } }, "environment"],
+    [MAIN, { claims: { repository: ["example/blog"] } }, "repository"],
+    [`${NUMBERED}:*`, { claims: { repository_id: ["12"] } }, "repository_id"],
+    [`${NUMBERED}:*`, { claims: { repository_owner_id: ["34"] } }, "repository_owner_id"],
+    [MAIN, { claims: { ref: ["refs/heads/next", "refs/heads/m*"] } }, undefined],
+    [MAIN, { excludedClaims: { environment: ["production"] } }, undefined],
+    [`${SHOP}:environment:a%3Ab`, { claims: { environment: ["a:b"], ref: ["refs/heads/main"] } }, undefined],
+    [`${NUMBERED}:*`, { claims: { repository: ["example/shop"], repository_owner_id: ["12"] } }, undefined],
+])("%s with %j is contradicted by %s", (subject, claims, claim) => {
+    expect(review(subject, { subjects: [subject], ...claims })).toMatch(
+        claim ? `condition on the claim ${claim} ` : PASSES,
+    );
+});
+
+describe.each<[Role]>([[SHOP], [on("mian")], [{ subjects: [MAIN], claims: { ref: ["refs/heads/next"] } }]])(
+    "the mistake %j",
+    (role) => {
+        test("is confirmed by the refusal's value, and is not mentioned once it is deployed", () => {
+            const allowLockout = findToken({ text: review(undefined, role) });
+            expect(review(undefined, role, { allowLockout })).toMatch(
+                /^Who gets in.*A lock-out is confirmed/,
+            );
+            expect(review(undefined, on("mastr"), { allowLockout })).toContain("no token has");
+            expect(review(role, role)).toBe("");
+        });
+
+        test("is corrected for the only role, although that is protected and the deployer is unknown", () => {
+            const more = { protect: ["ci"], deployer: { ...DEPLOYER, isUnknown: true } };
+            expect(review(role, MAIN, more)).toMatch(PASSES);
+        });
+    },
+);
+
+test.each<Partial<ReviewRequest>>([
+    { deployer: { ...DEPLOYER, current: "ci" } },
+    { lastDeployer: { identity: "ci", added: [] } },
+])("a template's subject works if Pulumi has signed in with it: %j", (more) => {
+    expect(review(SHOP, MAIN, more)).toMatch(/^This change would lock out/);
+});
+
+describe("the component", () => {
+    const federate = (subject: unknown, more: object = {}, role: object = {}) =>
+        declare("FederatedCredentials", {
+            roles: { ci: { ...ADMIN, subjects: [subject], ...role } },
+            protect: [],
+            ...more,
+        });
+
+    test("lets the only subject move, unless AWS does not say who deploys", async () => {
+        const stack = await deploy(federate(MASTER));
+        expect((await tryChange(stack, federate(MAIN))).verdict).toBe("passed");
+        const call = ({ token }: pulumi.runtime.MockCallArgs) => {
+            if (token.endsWith(":getCallerIdentity")) throw new Error("No credentials.");
+            return undefined;
+        };
+        await expect(stack.preview(federate(MAIN), { mocks: { call } })).rejects.toThrow(
+            /lock out everybody.*Not known: +whether Pulumi itself/s,
+        );
+    });
+
+    test("remembers what a confirmed typo has replaced, so that going back passes", async () => {
+        const [stack, typo] = [await deploy(federate(MAIN)), on("main", "repo:example/shpo")];
+        const allowLockout = findToken(await tryChange(stack, federate(typo)));
+        await stack.update(federate(typo, { allowLockout }));
+        await stack.update(federate(typo));
+        expect(await tryChange(stack, federate(typo))).toEqual({ verdict: "passed", text: "" });
+        expect((await tryChange(stack, federate(MAIN, { protect: ["ci"] }))).verdict).toBe("passed");
+    });
+
+    test("does not print a secret subject, as the typo or as what it replaces", async () => {
+        const [hush, typo] = [on("main", "repo:example/hush"), on("main", "repo:example/huhs")];
+        const stack = await deploy(federate(pulumi.secret(hush)));
+        for (const subject of [typo, pulumi.secret(typo)])
+            expect((await tryChange(stack, federate(subject))).text).toMatch(
+                /^(?!.*hush).*no token has.*\[secret\]/s,
+            );
+    });
+
+    test("refuses a role whose exclusions rule out every token, until it is deployed", async () => {
+        const close = (more: object = {}) => federate(MAIN, more, { excludedClaims: { sub: [`${SHOP}:*`] } });
+        const text = await deploy(close()).then(() => "", String);
+        expect(text).toMatch(/rules out every\s+token/);
+        const stack = await deploy(close({ allowLockout: findToken({ text }) }));
+        expect((await tryChange(stack, close())).verdict).toBe("passed");
+    });
+});
+
+test("VaultAccess refuses a typo in a service account", async () => {
+    const program = (serviceAccount: string) => declare("VaultAccess", withWorkloads({ serviceAccount }));
+    const stack = await deploy(program("checkout"));
+    expect((await tryChange(stack, program("chekout"))).text).toMatch(/"chekout" looks like a typo/);
+});
