@@ -1,4 +1,4 @@
-/** Edits a managed policy that the stack declares, on the real engine and provider, in TypeScript and in Python. */
+/** Edits a managed policy that the stack declares, and moves a subject, on the real engine and provider, in TypeScript and in Python. */
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,6 +18,8 @@ import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const GAIN = /\+ role \w+.*kms:Decrypt/;
+const MOVE = /~ role ci: refs\/heads\/master → refs\/heads\/main/;
+const TYPO = /"mian" looks like a typo/;
 const WRITTEN = /lock out everybody\. Pulumi may already have changed the\s+policy\s+"\w+"/;
 
 describe("a managed policy that the stack declares", function () {
@@ -43,15 +45,19 @@ describe("a managed policy that the stack declares", function () {
             { awsMock },
         );
         const shared = String((await owner.up()).outputs.arn?.value);
-        const declare = (effect: string, action: string) => () => {
-            const own = new Policy("ci", { policy: toDocument(effect, action) }).arn;
-            const managedPolicies = { own, shared: Policy.get("shared", shared).arn };
-            new FederatedCredentials("ci", {
-                oidc: { issuer: "https://ci.example.org", clientIds: ["aws"] },
-                roles: { ci: { subjects: ["main"], managedPolicies } },
-            });
-            return Promise.resolve();
-        };
+        const declare =
+            (effect: string, action: string, branch = "master") =>
+            () => {
+                const own = new Policy("ci", { policy: toDocument(effect, action) }).arn;
+                const managedPolicies = { own, shared: Policy.get("shared", shared).arn };
+                new FederatedCredentials("ci", {
+                    oidc: { issuer: "https://ci.example.org", clientIds: ["aws"] },
+                    roles: {
+                        ci: { subjects: [`repo:example/shop:ref:refs/heads/${branch}`], managedPolicies },
+                    },
+                });
+                return Promise.resolve();
+            };
         const stack = await open(declare("Allow", "s3:GetObject"), { awsMock });
         const first = (await stack.up()).stdout;
         assert.ok(first.includes("s3:GetObject") && first.includes(shared) && !first.includes("sqs:"), first);
@@ -59,6 +65,7 @@ describe("a managed policy that the stack declares", function () {
         assert.match((await stack.preview({ program: declare("Allow", "kms:Decrypt") })).stdout, GAIN);
         assert.match((await failureOf(stack.up({ program: declare("Deny", "*") }))).message, WRITTEN);
         assert.doesNotMatch((await stack.up()).stdout, /Who gets in/);
+        assert.match((await stack.up({ program: declare("Allow", "s3:GetObject", "main") })).stdout, MOVE);
     });
 
     it("is read in Python", async function () {
@@ -75,6 +82,11 @@ describe("a managed policy that the stack declares", function () {
             await run("up");
             project.edit("__main__.py", '"s3:GetObject"', '["s3:GetObject", "kms:Decrypt"]');
             assert.match(await run("preview"), GAIN);
+            project.edit("__main__.py", "heads/master", "heads/mian");
+            await assert.rejects(run("preview"), TYPO);
+            project.edit("__main__.py", "heads/mian", "heads/main");
+            assert.match(await run("preview"), MOVE);
+            await run("up");
             project.edit("__main__.py", '"Allow"', '"Deny"');
             await assert.rejects(run("preview"), /lock out everybody\. Nothing was changed/);
         } finally {
