@@ -79,6 +79,20 @@ describe.each<[string, (document: Document) => void]>([
         },
     ],
     [
+        "a literal after it",
+        (document) => {
+            createPolicy(document);
+            attach(ARN);
+        },
+    ],
+    [
+        "another component's output",
+        (document) => {
+            const parent = new pulumi.ComponentResource("example:index:Policies", "policies");
+            attach(pulumi.output({ arn: createPolicy(document, "own", { parent }).arn }).arn);
+        },
+    ],
+    [
         "a transformation",
         (policy) => {
             attach(
@@ -125,6 +139,21 @@ test("reads a deployed policy that a literal names, although it is declared afte
     const stack = await deploy(declare(READ));
     expect(flatten(await stack.preview(declare(READ)))).toBe("");
     expect(flatten(await stack.preview(declare(WIDE)))).toMatch(/^\+ .*kms:Decrypt/m);
+});
+
+test("calls a deployed policy unknown that a literal names, and that the run never reaches", async () => {
+    const stack = await deploy(managed(READ));
+    const printed = await stack.preview(() => {
+        attach(ARN);
+    });
+    expect(flatten(printed)).toContain('Not known yet: roles["deploy"].managedPolicies["own"]');
+}, 60_000);
+
+test("reads a policy under Pulumi's own mocks, and adds no resource", async () => {
+    const { state } = await simulate(new Map(), managed(READ), { isMocked: true });
+    const record = [...state.values()].find(({ name }) => name === "ci-access");
+    expect(record?.inputs.access).toContain("s3:GetObject");
+    expect([...state.values()].filter(({ isRead }) => isRead)).toEqual([]);
 });
 
 test("reads aws-native's ManagedPolicy", async () => {
