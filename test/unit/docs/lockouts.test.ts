@@ -67,11 +67,11 @@ test("without `protect`, the refused change passes", async () => {
     expect(stack.admits("github", { subject: "repo:example/shop:ref:refs/heads/main" })).toBe(false);
 });
 
-test("a typo that was deployed counts as access", async () => {
-    const misspell = (source: string) => source.replace(":production", ":prodcution");
+test("a wrong name that was deployed counts as access", async () => {
+    const misname = (source: string) => source.replace(":production", ":live");
     const stack = await deploy(compileProgram(passing));
-    await runUp(stack, misspell(applyEdit(passing, "The safe way")));
-    await runUp(stack, misspell(refused));
+    await runUp(stack, misname(applyEdit(passing, "The safe way")));
+    await runUp(stack, misname(refused));
     expect(stack.admits("github", { role: "shop", subject: "repo:example/shop:ref:refs/heads/main" })).toBe(
         false,
     );
