@@ -1,11 +1,13 @@
-/** The examples' workflows: what they may do, and their scripts in bash, with the real `gh` and `git`. */
+/** The examples' workflows: what they may do, and their scripts in bash, with the real `gh`, `git` and `aws`. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { after, before, beforeEach, describe, it } from "mocha";
+import { findMoto, startMoto, type RunningMoto } from "../../../tools/services/aws/moto";
 import { findDebianProgram } from "../../../tools/services/shared/debian-program";
+import { putAwsCli } from "../../support/aws/aws-cli";
 import { BOT, GithubComments, PULL_REQUEST } from "../../support/fleet/github-comments";
 import { readRecordedPreview } from "../../support/fleet/previews";
 import {
@@ -84,6 +86,7 @@ describe("the workflows' scripts", function () {
     const github = new GithubComments();
     const folder = mkdtempSync(join(tmpdir(), "portcullis-workflow-"));
     const [runner, bin, project] = [join(folder, "runner"), join(folder, "bin"), join(folder, "project")];
+    let moto: RunningMoto | undefined;
     let variables: Readonly<Record<string, string>>;
 
     const install = (name: string, text: string): void => {
@@ -101,7 +104,8 @@ describe("the workflows' scripts", function () {
         for (const each of [bin, project]) mkdirSync(each);
         install("gh", `#!/bin/sh\nexec '${gh.program}' "$@"\n`);
         install("docker", DOCKER);
-        install("aws", '#!/bin/sh\nprintf "%s\\n" "$STORED"\n');
+        await putAwsCli(this, bin);
+        moto = await startMoto(foundOrSkip(this, await findMoto()));
         symlinkSync(resolve("node_modules"), join(project, "node_modules"));
         writeFileSync(join(project, "Pulumi.yaml"), "name: accounts\nruntime: nodejs\n");
         git("init", "--quiet", "--initial-branch=main");
@@ -110,6 +114,12 @@ describe("the workflows' scripts", function () {
             ...(await github.start()),
             PATH: [bin, process.env.PATH ?? ""].join(delimiter),
             HOME: folder,
+            AWS_ENDPOINT_URL: moto.url,
+            AWS_EC2_METADATA_DISABLED: "true",
+            AWS_DEFAULT_REGION: "eu-west-3",
+            AWS_ACCESS_KEY_ID: "role's",
+            AWS_SECRET_ACCESS_KEY: "role's",
+            NO_PROXY: "127.0.0.1",
             RUNNER_TEMP: runner,
             GITHUB_OUTPUT: join(runner, "output"),
             GITHUB_SHA: MAIN,
@@ -119,6 +129,7 @@ describe("the workflows' scripts", function () {
     });
 
     after(async () => {
+        await moto?.end();
         await github.stop();
         rmSync(folder, { recursive: true });
     });
@@ -164,6 +175,19 @@ describe("the workflows' scripts", function () {
             "needs.request.outputs.commit": commit,
             "needs.program.result == 'success' && 'success' || 'failure'": outcome,
         });
+    }
+
+    /** Stores both workflows' secrets with the guide's commands, in an empty account. */
+    async function storeSecrets(text: string): Promise<void> {
+        await fetch(`${moto?.url ?? ""}/moto-api/reset`, { method: "POST" });
+        const commands = readBlock("docs/start/pull-requests.md", "2. Store the secrets", "sh");
+        for (const name of ["pulumi-preview", "pulumi-status"]) {
+            writeFileSync(join(folder, "preview.env"), text);
+            execFileSync("sh", ["-ec", commands.replace("pulumi-preview", name)], {
+                cwd: folder,
+                env: variables,
+            });
+        }
     }
 
     const readStatus = (commit: string) => github.statuses.get(`${commit} preview: accounts/prod`);
@@ -288,11 +312,11 @@ describe("the workflows' scripts", function () {
         commitFile("proposed.ts");
         install("pulumi", "#!/bin/sh\nls; env\n");
         const tokens = { ACTIONS_ID_TOKEN_REQUEST_TOKEN: "runner's", ACTIONS_RUNTIME_TOKEN: "runner's" };
-        const STORED = "PULUMI_CONFIG_PASSPHRASE=100% a=b\r\n\r\nEMPTY=";
+        await storeSecrets("PULUMI_CONFIG_PASSPHRASE=100% a=b\r\n\r\nEMPTY=");
         const { passed, log } = await run(
             "program",
             {},
-            { ...tokens, STORED, GITHUB_SHA, AWS_SESSION_TOKEN: "role's" },
+            { ...tokens, GITHUB_SHA, AWS_SESSION_TOKEN: "role's" },
         );
         assert.ok(passed, log);
         assert.deepEqual(log.match(/^::.*/gm), ["::add-mask::100%25 a=b"]);
@@ -308,11 +332,8 @@ describe("the workflows' scripts", function () {
     });
 
     it("refuses a secret of another form without quoting it, in both workflows", async () => {
-        const more = { STORED: '{"PULUMI_CONFIG_PASSPHRASE": "open sesame"}' };
-        for (const { log } of [
-            await run("program", {}, more),
-            await run("status", {}, more, STATUS_WORKFLOW),
-        ])
+        await storeSecrets('{"PULUMI_CONFIG_PASSPHRASE": "open sesame"}');
+        for (const { log } of [await run("program"), await run("status", {}, {}, STATUS_WORKFLOW)])
             assert.match(log, /^::error::Each line of the secret must be NAME=value\.[^\n]*\n$/);
         await report(readFileSync(join(runner, "preview.txt"), "utf8"), "failure");
         assert.match(readComments(), /: failed\n[^]*failed before the preview/);
@@ -325,13 +346,13 @@ describe("the workflows' scripts", function () {
         install("pulumi", "#!/bin/sh\nenv\n");
         const secret = { "secrets.PREVIEW": "AWS_REGION=eu-west-2" };
         const { log } = await run("program", secret, { GITHUB_SHA: "HEAD" }, file);
-        assert.deepEqual(log.match(/^AWS_.*/gm), ["AWS_REGION=eu-west-2"]);
+        assert.deepEqual(log.match(/^AWS_REGION=.*/gm), ["AWS_REGION=eu-west-2"]);
     });
 
     it("gives the daily check the secret's variables", async () => {
         install("pulumi", '#!/bin/sh\necho "backend $PULUMI_BACKEND_URL" >&2\nexit 1\n');
+        await storeSecrets("PULUMI_BACKEND_URL=s3://state?a=b c\n");
         const more = {
-            STORED: "PULUMI_BACKEND_URL=s3://state?a=b c\n",
             GITHUB_STEP_SUMMARY: join(runner, "summary"),
         };
         const { passed, log } = await run("status", {}, more, STATUS_WORKFLOW);
