@@ -147,7 +147,7 @@ export function addDocuments(
         return { name, policies, boundary, arns };
     });
     const inputs = [...new Set<unknown>(roles.flatMap(({ arns }) => arns))];
-    const found = findPlanned(inputs);
+    const found = inputs.length === 0 ? Promise.resolve([]) : findPlanned(inputs);
     const complete = ({ policies, boundary }: (typeof roles)[number]): PolicyInputs => {
         const documents = found.then((list) => {
             const read = (arn: unknown): unknown => toDocumentInput(list[inputs.indexOf(arn)]);

@@ -11,9 +11,8 @@ import { UNKNOWN } from "../../../provider/engine/resource";
 import { fromEngine } from "../../../provider/engine/unknown-sentinels";
 import { valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
-import type { ComponentContext } from "../component-context";
-import type { DeployedContext } from "../labels";
 import { findDependencies } from "../output-dependencies";
+import type { DeploymentReader } from "./last-deployment";
 import { readRegisteredOutputs } from "./read-state";
 
 /** The names of each type's outputs. */
@@ -59,7 +58,11 @@ export function mayBeStackPolicy(arn: unknown): boolean {
  * @param listSettled lists the ARNs that the last deployment has found to be the stack's own
  */
 export function createPolicyReader(
-    { name, parent, readResources }: Pick<ComponentContext, "name" | "parent"> & DeployedContext,
+    {
+        name,
+        parent,
+        readResources,
+    }: Pick<DeploymentReader, "readResources"> & { readonly name: string; readonly parent: pulumi.Resource },
     dependsOn: pulumi.ResourceOptions["dependsOn"],
     listSettled: () => Promise<readonly unknown[]>,
 ): PolicyReader {
