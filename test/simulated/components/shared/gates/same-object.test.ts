@@ -109,7 +109,7 @@ describe("a role with a secret policy", () => {
                 withRole(
                     ["s3:Get"],
                     ["hush:A"],
-                    subjects(() => "repo:example/new:ref:a"),
+                    subjects(() => "repo:example/new:ref:refs/heads/a"),
                 ),
                 /^\+ repo:example\/new/m,
             ],

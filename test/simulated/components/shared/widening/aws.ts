@@ -88,7 +88,7 @@ const FederatedCredentials: Sweep = {
         ],
         "roles.*.allowSessionTags": [{}, role({ allowSessionTags: true }), "session tags"],
         "roles.*.subjects": [{}, role({ subjects: [MAIN, "repo:example/shop:*"] }), "repo:example/shop:*"],
-        "roles.*.claims": [role({ claims: { environment: ["prod"] } }), {}, "environment"],
+        "roles.*.claims": [role({ claims: { workflow: ["deploy"] } }), {}, "workflow"],
         "roles.*.excludedClaims": [
             role({ subjects: ["repo:example/infra:*"], excludedClaims: { sub: ["repo:*:pull_request"] } }),
             role({ subjects: ["repo:example/infra:*"] }),

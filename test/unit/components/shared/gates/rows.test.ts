@@ -28,7 +28,8 @@ async function readTable(kind: Kind, before: Changes, after: Changes) {
 }
 
 const AWS = "FederatedCredentials";
-const PROD = role({ claims: { environment: ["prod"] } });
+const ANY_JOB = { subjects: ["repo:example/infra:*"] };
+const PROD = role({ ...ANY_JOB, claims: { environment: ["prod"] } });
 const READ = { Effect: "Allow", Action: "s3:GetObject", Resource: "*" };
 const DENY = { Effect: "Deny", Action: "iam:*", Resource: "*" };
 const OFFICE = { Condition: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } } };
@@ -56,8 +57,8 @@ const administrators = (...others: object[]) => ({
 });
 
 test.each<[string, Kind, Changes, Changes]>([
-    ["environment (any), no longer only environment prod", AWS, PROD, {}],
-    ["environment *, no longer only environment prod", AWS, PROD, role({ claims: { environment: ["*"] } })],
+    ["environment (any), no longer only environment prod", AWS, PROD, role(ANY_JOB)],
+    ["environment *, no longer only environment prod", AWS, PROD, role({ ...ANY_JOB, claims: { environment: ["*"] } })],
     ["as role deploy, no longer only environment prod", AWS, PROD, role({ subjects: ["repo:example/*"] })],
     ["including bot", AWS, role({ excludedClaims: { actor: ["bot"] } }), {}],
     [
@@ -151,7 +152,7 @@ test.each<[string, Kind, Changes, Changes]>([
 });
 
 test.each<[string, Changes]>([
-    ["claim", () => role({ claims: { environment: [pulumi.secret("192.0.2.0")] } })],
+    ["claim", () => role({ claims: { actor: [pulumi.secret("192.0.2.0")] } })],
     [
         "policy",
         () => role({ inlinePolicies: { own: pulumi.secret({ Statement: [{ ...DENY, ...OFFICE }] }) } }),
