@@ -18,7 +18,7 @@ import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const GAIN = /\+ role \w+.*kms:Decrypt/;
-const MOVE = /~ role ci: refs\/heads\/master → refs\/heads\/main/;
+const MOVE = /~ role \w+: refs\/heads\/master → refs\/heads\/main/;
 const TYPO = /"mian" looks like a typo/;
 const WRITTEN = /lock out everybody\. Pulumi may already have changed the\s+policy\s+"\w+"/;
 

@@ -17,7 +17,7 @@ pulumi.ComponentResource(
     {
         "oidc": {"issuer": "https://token.actions.githubusercontent.com", "clientIds": ["sts.amazonaws.com"]},
         "roles": {
-            "ci": {
+            "shop": {
                 "subjects": ["repo:example/shop:ref:refs/heads/master"],
                 "managedPolicies": {"own": policy.arn},
             }
