@@ -1,7 +1,6 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
-import type { GateChange } from "./compare";
 import { createCoverageCheck, listOverlapping } from "./coverage";
 import { isHidden, readCondition, type Entry } from "./gate";
 import { identifyRole, isStatement, subtractRights, type Right, type Role } from "./rights";
@@ -65,7 +64,12 @@ export function findGainedRights(
 }
 
 /** Finds how the rights differ in the roles that callers join or leave. All the rights of a new role are a gain. */
-export function findRoleChanges({ before, after, gained, lost }: GateChange): RightsChange[] {
+export function findRoleChanges({
+    before,
+    after,
+    gained,
+    lost,
+}: Readonly<Record<"before" | "after" | "gained" | "lost", readonly Entry[]>>): RightsChange[] {
     const createSearch = (entries: readonly Entry[]) => {
         const byRole = groupBy(entries.filter(hasRights), nameRole);
         return (entry: Entry): Entry | undefined => {
@@ -88,9 +92,7 @@ export function findRoleChanges({ before, after, gained, lost }: GateChange): Ri
             const first = entries.find((entry) => !isHidden(entry)) ?? entries[0];
             if (first === undefined) return [];
             const last = findLast(first);
-            const details = last
-                ? compareRoles(last.role, first.role).gains
-                : describeNewRole(first, gone.get(first.who));
+            const details = last ? listRoleGains(last, first) : describeNewRole(first, gone.get(first.who));
             return entries.flatMap((entry) => toChange(entry, last ?? entry, "+", details) ?? []);
         }),
     ];
@@ -103,13 +105,19 @@ const MAX_FORMER_ROLES = 8;
 function describeNewRole({ role }: Entry, former: readonly Entry[] = []): readonly string[] {
     const whole = compareRoles(undefined, role);
     const comparisons = (hasUnknownRight(role) ? [] : former.slice(0, MAX_FORMER_ROLES)).map((entry) => {
-        const { gains, lostRights, addedLimits } = compareRoles(entry.role, role);
+        const { gainedRights, liftedLimits, lostRights, addedLimits } = compareRoles(entry.role, role);
         const losses = lostRights.map((text) => `no longer ${text}`);
-        return [`the rights of ${nameRole(entry)}`, ...gains, ...losses, ...addedLimits];
+        return [
+            `the rights of ${nameRole(entry)}`,
+            ...gainedRights,
+            ...liftedLimits,
+            ...losses,
+            ...addedLimits,
+        ];
     });
     return comparisons.reduce(
         (shortest, each) => (each.length < shortest.length ? each : shortest),
-        [...whole.gains, ...whole.addedLimits],
+        [...whole.gainedRights, ...whole.addedLimits],
     );
 }
 
@@ -156,17 +164,28 @@ export function listLostRights(entry: Entry, next: Entry): readonly string[] {
     return [...(next.hasAllRights === true ? [] : lostRights), ...addedLimits];
 }
 
-/** A policy that is not known yet may still have the rights that seem to go. */
 function listKnownLosses(entry: Entry, next: Entry): readonly string[] {
-    return hasUnknownRight(next.role)
-        ? compareRoles(entry.role, next.role).addedLimits
-        : listLostRights(entry, next);
+    const { addedLimits, gainedRights } = compareRoles(entry.role, next.role);
+    // A policy that is not known yet may still have the rights that seem to go.
+    if (hasUnknownRight(next.role)) return addedLimits;
+    const left = stopsAllowingAll(entry, next) ? gainedRights.map((text) => `is left with ${text}`) : [];
+    return [...listLostRights(entry, next), ...left];
+}
+
+function listRoleGains(entry: Entry, next: Entry): readonly string[] {
+    const { gainedRights, liftedLimits } = compareRoles(entry.role, next.role);
+    return [...(stopsAllowingAll(entry, next) ? [] : gainedRights), ...liftedLimits];
+}
+
+/** What takes the place of all rights is no gain. */
+function stopsAllowingAll(entry: Entry, next: Entry): boolean {
+    return entry.hasAllRights === true && next.hasAllRights !== true;
 }
 
 function listGainedRights(entry: Entry, next: Entry): readonly string[] {
     const isLonger = readEnd(next) > readEnd(entry);
     return [
-        ...compareRoles(entry.role, next.role).gains,
+        ...listRoleGains(entry, next),
         ...(isLonger
             ? [`also after ${String(entry.notAfter)}, until ${next.notAfter ?? "it is revoked"}`]
             : []),
@@ -174,7 +193,7 @@ function listGainedRights(entry: Entry, next: Entry): readonly string[] {
 }
 
 type RoleChange = Readonly<
-    Record<"lostRights" | "lostPolicies" | "addedLimits" | "gains", readonly string[]>
+    Record<"lostRights" | "lostPolicies" | "addedLimits" | "gainedRights" | "liftedLimits", readonly string[]>
 >;
 
 const AWS_POLICY = /^arn:[\w-]+:iam::aws:policy\//;
@@ -220,8 +239,11 @@ function describeChange(before: Role, after: Role): RoleChange {
                 (text) => `its boundary no longer allows ${text}`,
             ),
         ],
-        gains: [
-            ...formatDifference(findDifference(rights(after), [held, before.nonSecret?.rights]), "comes"),
+        gainedRights: formatDifference(
+            findDifference(rights(after), [held, before.nonSecret?.rights]),
+            "comes",
+        ),
+        liftedLimits: [
             ...formatDifference(
                 findDifference(limits(before), limits(after)),
                 "goes",

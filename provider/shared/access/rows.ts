@@ -249,12 +249,16 @@ function listWidened(entry: Entry, removed: readonly Entry[]): readonly string[]
 }
 
 function describeRights({ role }: Entry): readonly string[] {
-    const { gains, addedLimits } = compareRoles(undefined, role);
-    return [...gains, ...addedLimits].map(shortenRight);
+    const { gainedRights, addedLimits } = compareRoles(undefined, role);
+    return [...gainedRights, ...addedLimits].map(shortenRight);
 }
 
+/** Names AWS's own policies without their ARN, except where one is a statement's resource. */
 function shortenRight(right: string): string {
-    return right.replaceAll(/(?<=^|, |by |boundary |whatever |no longer )arn:[\w-]+:iam::aws:policy\//g, "");
+    return right.replaceAll(
+        /(?<=^|, |by |boundary |whatever |longer |with )arn:[\w-]+:iam::aws:policy\//g,
+        "",
+    );
 }
 
 function shortenDigests(value: string): string {

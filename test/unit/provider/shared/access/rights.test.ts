@@ -120,7 +120,8 @@ test.each<[string, object[], object[], string[], string[]]>([
 ])("%s", (_title, before, after, lostRights, gains) => {
     expect(compareRoles(toRole(...before), toRole(...after))).toEqual({
         lostRights,
-        gains,
+        gainedRights: gains,
+        liftedLimits: [],
         addedLimits: [],
         lostPolicies: [],
     });
@@ -196,6 +197,6 @@ test("neither the order of a condition's values counts, nor whether a single one
     for (const role of [toRole(deployed), addDeployedRights([former], [child])[0]?.entries[0]?.role]) {
         expect(identifyRole(role)).toBe(identifyRole(toRole(reordered)));
         expect(Object.values(compareRoles(role, toRole(reordered))).flat()).toEqual([]);
-        expect(compareRoles(role, toRole(toStatement(["a", "c"], "ops"))).gains).toHaveLength(1);
+        expect(compareRoles(role, toRole(toStatement(["a", "c"], "ops"))).gainedRights).toHaveLength(1);
     }
 });

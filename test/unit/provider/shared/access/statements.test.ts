@@ -22,8 +22,8 @@ const when = (operator: string, ...values: unknown[]) =>
 const bounded = (...allows: Statement[]): Role => ({ limits: [{ name: "the boundary", allows }] });
 
 function compare(before: Role, after: Role) {
-    const { gains, lostRights, addedLimits } = compareRoles(before, after);
-    return { gains, losses: [...lostRights, ...addedLimits] };
+    const { gainedRights, liftedLimits, lostRights, addedLimits } = compareRoles(before, after);
+    return { gains: [...gainedRights, ...liftedLimits], losses: [...lostRights, ...addedLimits] };
 }
 
 describe.each<[string, Statement, Statement]>([
@@ -206,6 +206,17 @@ describe("the table", () => {
             "+ a: as role cd",
             "+ role cd: the rights of role ci",
             "+ role cd: iam:* on *",
+        ]);
+    });
+
+    test("has no gain for what replaces all rights", () => {
+        const before = role("ci", ["a"], [{ name: "All" }]).map((entry) => ({
+            ...entry,
+            hasAllRights: true,
+        }));
+        expect(listLines(before, role("ci", ["a"], [{ name: "Read" }]))).toEqual([
+            "- role ci: All",
+            "- role ci: is left with Read",
         ]);
     });
 
