@@ -49,6 +49,6 @@ export function commentOn({ messages, warnings }: Pick<Preview, "messages" | "wa
     return {
         visible,
         heading: /^### .*/m.exec(visible)?.[0] ?? "",
-        gains: (visible.match(/(?<=^\+ ).*/gm) ?? []).map((row) => row.trim()).join(" "),
+        gains: (visible.match(/(?<=^[+~] ).*/gm) ?? []).map((row) => row.trim()).join(" "),
     };
 }
