@@ -15,7 +15,7 @@ const BELOW = {
     provider: [],
     workloads: ["provider"],
     components: ["provider", "workloads", "generated"],
-    generated: ["components"], // only the types of its data
+    generated: ["provider", "components"], // the types of its data, and the spelling of arguments
     policy: ["provider"],
     sdk: ["provider", "workloads", "components", "generated", "emulators"], // users' tests run on an emulated account
     cli: ["provider", "workloads", "sdk", "emulators"],

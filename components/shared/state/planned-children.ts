@@ -1,10 +1,10 @@
 /** Reads a component's children as this run leaves them, after all transformations and transforms. */
+import type * as pulumi from "@pulumi/pulumi";
 import { listBelow } from "../../../provider/engine/classes/internals";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { fromEngine } from "../../../provider/engine/unknown-sentinels";
 import { valueIfKnown } from "../arguments/plain-values";
-import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "./find-deployment";
 import { readRegisteredOutputs } from "./read-state";
 
@@ -13,7 +13,7 @@ import { readRegisteredOutputs } from "./read-state";
  * the result. An output that their provider does not predict is `UNKNOWN`. Rejects if one of them has failed.
  */
 export function readPlannedChildren(
-    { name, parent }: Pick<ComponentContext, "name" | "parent">,
+    { name, parent }: { readonly name: string; readonly parent: pulumi.Resource },
     type: string,
     deployed: readonly DeployedChild[],
 ): Promise<DeployedChild[]> {
