@@ -2,8 +2,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
+import { compareGates, losesEverybody } from "../../../provider/shared/access/compare";
 import type { Deployer } from "../../../provider/shared/access/deployer";
-import { readCondition } from "../../../provider/shared/access/gate";
+import { readCondition, type Entry } from "../../../provider/shared/access/gate";
+import { matchesAny } from "../../../provider/shared/access/patterns";
+import { isStatement, type Right } from "../../../provider/shared/access/rights";
 import { passesUnconfirmed } from "../../../provider/shared/access/review";
 import type { Answer, DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
@@ -24,6 +27,24 @@ const ROLE: Deployer = {
     source: "sts:GetCallerIdentity",
     fix: `keep this role until \`pulumi up\` has run as the role that replaces it. To rename the role, list its old name in ${quoteArgument("formerNames")} until then`,
 };
+
+/**
+ * STS only names the last role of a chain. Returns whether an entry's role may be an earlier one: the last role's trust
+ * policy names it, or it is given the right to assume roles. An administrator needs no other role of its account.
+ */
+function mayLeadTo({ conditions, role, hasAllRights }: Entry, trustPolicy = ""): boolean {
+    const name = readCondition(conditions.role) ?? "";
+    const assumesRoles = (right: Right): boolean =>
+        isStatement(right) &&
+        matchesAny(
+            right.actions.map((action) => action.toLowerCase()),
+            "sts:assumerole",
+        );
+    return (
+        [...trustPolicy.matchAll(/:role\/(?:[^"]*\/)?([^"/]+)"/g)].some(([, named]) => named === name) ||
+        (hasAllRights !== true && role?.rights?.some(assumesRoles) === true)
+    );
+}
 
 export interface RoleLookup extends DeployerLookup {
     /** Resolves if the identity provider need not wait for the check. The lookup then waits for it instead. */
@@ -50,9 +71,8 @@ export function createRoleLookup(
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
     const askCaller = (provider: Provider) =>
         aws("getCallerIdentity").getCallerIdentity({}, { parent: getChild(), ...(provider && { provider }) });
-    const askRole = async (provider: Provider): Promise<Answer> => ({
-        current: ROLE_SESSION.exec((await askCaller(provider)).arn)?.[1],
-    });
+    const readTrust = async (name: string, provider: Provider): Promise<string | undefined> =>
+        (await aws("iam/getRole").getRole({ name }, { parent: getChild(), provider })).assumeRolePolicy;
     const surveyProviders = async () => {
         const given = getChild().getProvider("aws:index:getCallerIdentity");
         const deployed = await readResources(PROVIDER_TYPE);
@@ -84,6 +104,15 @@ export function createRoleLookup(
         },
         async findCurrent(change, startChange) {
             const { given, isInUse, isOnlyProvider } = await surveyProviders();
+            const askRole = async (provider: Provider): Promise<Answer> => {
+                const current = ROLE_SESSION.exec((await askCaller(provider)).arn)?.[1];
+                const lost = compareGates(change.deployed, change.planned, change.now)
+                    .filter(losesEverybody)
+                    .flatMap((gate) => gate.lost);
+                if (current === undefined || lost.length === 0) return { current };
+                const trust = await readTrust(current, provider).catch(() => undefined);
+                return { current, isUnanswered: lost.some((entry) => mayLeadTo(entry, trust)) };
+            };
             const isChildChanging = changesIdentityProvider(change.deployed, change.planned);
             const passesForAnyRole = passesUnconfirmed({ ...change, deployer: { ...ROLE, isUnknown: true } });
             // Mocks have no transforms.

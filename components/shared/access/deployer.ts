@@ -9,7 +9,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
-export type Answer = Pick<Deployer, "current" | "isUnknown">;
+export type Answer = Pick<Deployer, "current" | "isUnknown" | "isUnanswered">;
 
 export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     /**
@@ -70,7 +70,7 @@ export async function findDeployers(
     });
     const isAnswered = answer !== undefined && answer.isUnknown !== true;
     return {
-        deployer: { ...lookup, current: undefined, ...answer, isUnanswered: !isAnswered },
+        deployer: { ...lookup, current: undefined, isUnanswered: !isAnswered, ...answer },
         lastDeployer,
         outcome,
         toStore: remember(isAnswered ? answer.current : lastDeployer?.identity),

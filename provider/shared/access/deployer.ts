@@ -12,7 +12,7 @@ export interface Deployer {
     readonly current: string | undefined;
     /** Whether any of the gate's identities may be this run's, which protects them all. Default: false. */
     readonly isUnknown?: boolean;
-    /** Whether `source` has failed, or was not asked. No subject may then move in place of everybody. Default: false. */
+    /** Whether `source` has failed, was not asked, or leaves a doubt. The only subject then cannot move. Default: false. */
     readonly isUnanswered?: boolean;
     /** What shows `current`, such as "`address`". */
     readonly source: string;

@@ -211,7 +211,7 @@ function decideGate(whole: GateChange, request: ReviewRequest): GateDecision {
         isTotal: isTotal && !(isMove && isDeployerKnown && !isProtected),
         doubt:
             isMove && !isDeployerKnown
-                ? `whether Pulumi itself uses this access. The subject may move if ${deployer.source} shows that it does not`
+                ? `whether Pulumi itself uses this access, directly or to assume another role. ${deployer.source} does not rule that out`
                 : undefined,
         replaced,
         removed,

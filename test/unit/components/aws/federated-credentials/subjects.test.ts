@@ -224,6 +224,27 @@ describe("the component", () => {
             ...more,
         });
 
+    test.each([
+        ["names it", "role/pipelines/ci", "s3:GetObject", /lock out everybody.*to\s+assume\s+another/s],
+        ["trusts the account, and it may assume roles", "root", "sts:Assume*", /lock out everybody/],
+        ["trusts the account", "root", "s3:GetObject", /^passed$/],
+        ["names another", "role/other-ci", "s3:GetObject", /^passed$/],
+    ])("decides a move if the role that deploys %s", async (_title, trusted, Action, expected) => {
+        const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
+        const role = { managedPolicies: {}, inlinePolicies: { own: policy } };
+        const Principal = { AWS: `arn:aws:iam::123456789012:${trusted}` };
+        const call = ({ token }: pulumi.runtime.MockCallArgs) => {
+            if (token.endsWith(":getCallerIdentity"))
+                return { arn: "arn:aws:sts::123456789012:assumed-role/deploy/it", accountId: "123456789012" };
+            return token.endsWith(":getRole")
+                ? { assumeRolePolicy: JSON.stringify({ Statement: [{ Effect: "Allow", Principal }] }) }
+                : undefined;
+        };
+        const stack = await deploy(federate(MASTER, {}, role));
+        const preview = stack.preview(federate(MAIN, {}, role), { mocks: { call } });
+        expect(await preview.then(() => "passed", String)).toMatch(expected);
+    });
+
     test("lets the only subject move, unless AWS does not say who deploys", async () => {
         const stack = await deploy(federate(MASTER));
         expect((await tryChange(stack, federate(MAIN))).verdict).toBe("passed");
