@@ -12,7 +12,6 @@ import {
     type Gate,
 } from "../../../provider/shared/access/gate";
 import {
-    applyTotalDenial,
     hasOnlyDigest,
     identifyRole,
     isAboutEverything,
@@ -21,6 +20,7 @@ import {
     type Right,
     type Role,
 } from "../../../provider/shared/access/rights";
+import { applyTotalDenial } from "../../../provider/shared/access/statements/difference";
 import { tryParseJson } from "../../../provider/shared/json";
 import { memoizeWeak } from "../../../provider/shared/memo";
 import { resolvePlanned } from "../../shared/arguments/planned-values";

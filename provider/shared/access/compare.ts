@@ -23,6 +23,8 @@ export interface GateChange {
     readonly before: readonly Entry[];
     /** The planned entries that are valid today, split likewise. */
     readonly after: readonly Entry[];
+    /** The planned entries that have expired, or are not valid yet. */
+    readonly invalid: readonly Entry[];
     /** The planned entries that admit someone who is not admitted today, now or from a later date. */
     readonly gained: readonly Entry[];
     /** Today's entries of which no caller is still admitted. */
@@ -63,10 +65,12 @@ export function compareGates(
         const gained = added.filter(({ conditions }) => coverageBefore(conditions) !== "all");
         // An entry that admits nobody new may still last longer than one that stays, as a renewed CA does.
         const [unchanged, covered] = [excludeEqual(before, changedBefore), excludeEqual(added, gained)];
+        const isValid = new Set(next);
         return {
             gate,
             before,
             after,
+            invalid: gate.entries.filter((entry) => !isValid.has(entry)),
             gained,
             lost: changedBefore.filter((_entry, index) => coverages[index] === "none"),
             narrowed: changedBefore.filter((_entry, index) => coverages[index] === "some"),

@@ -3,7 +3,14 @@ import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
 import { createCoverageCheck, listOverlapping } from "./coverage";
 import { isHidden, readCondition, type Entry } from "./gate";
-import { identifyRole, isStatement, subtractRights, type Right, type Role } from "./rights";
+import {
+    identifyRole,
+    isAboutEverything,
+    isStatement,
+    subtractRights,
+    type Right,
+    type Role,
+} from "./rights";
 import { listSharedParts, subtractIncluded } from "./statements/difference";
 import { formatLimit, formatRight, formatStatement } from "./statements/text";
 
@@ -218,7 +225,10 @@ function describeChange(before: Role, after: Role): RoleChange {
     const hasBoundaries = [before, after].every(({ limits }) => findBoundary(limits));
     const rights = (role: Role): Side => [role.rights, role.nonSecret?.rights];
     const limits = (role: Role): Side => [
-        role.limits?.filter((limit) => !(hasBoundaries && findBoundary([limit]))),
+        role.limits?.filter((limit) => {
+            const allows = findBoundary([limit]);
+            return !allows || !(hasBoundaries || allows.some((each) => isAboutEverything(each)));
+        }),
         role.nonSecret?.limits,
     ];
     const boundary = (role: Role): Side => [

@@ -181,17 +181,6 @@ export function identifyRole(role: Role | undefined): string {
     return digest;
 }
 
-const DENYING_NAME = /^(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll$/;
-
-/** A role that is denied everything has no rights, whatever its other policies allow. */
-export function applyTotalDenial(role: Role): Role {
-    const deniesAll = (limit: Right): boolean =>
-        "name" in limit
-            ? DENYING_NAME.test(limit.name) || limit.allows?.length === 0
-            : isAboutEverything(limit, ["*", "*:*"]);
-    return role.limits?.some(deniesAll) === true ? { ...role, rights: [] } : role;
-}
-
 export function isAboutEverything({ actions, resources, proviso }: Statement, everyAction = ["*"]): boolean {
     return (
         proviso === undefined &&

@@ -12,7 +12,7 @@ import { nameArgument } from "../text/naming";
 
 /** @param unsettled the entries that an unfinished deployment may have left */
 export function describeGateChange(change: GateChange, unsettled: readonly Entry[] = []): AccessResult {
-    const { gate, before, after } = change;
+    const { gate, before, invalid } = change;
     const { title } = gate;
     const rights = [...change.rights, ...findRoleChanges(change)];
     const moves = extractMoves({ ...change, rights });
@@ -20,8 +20,6 @@ export function describeGateChange(change: GateChange, unsettled: readonly Entry
     if (unknown.length + rows.length === 0) return { title };
     const changed = new Set(rows.flatMap(({ caller, isRemainder }) => (isRemainder === true ? [] : caller)));
     const unchanged = new Set(before.map(identifyCaller).filter((caller) => !changed.has(caller))).size;
-    const valid = new Set(after);
-    const invalid = gate.entries.filter((entry) => !valid.has(entry));
     const note = `Credentials that are not valid today: ${formatNames(invalid)}.`;
     return { title, rows, unchanged, unknown, notes: invalid.length === 0 ? [] : formatParagraph(note) };
 }

@@ -4,6 +4,7 @@ import { groupBy } from "../../group-by";
 import { parsePattern, patternsOverlap } from "../patterns";
 import {
     identifyProviso,
+    isAboutEverything,
     isStatement,
     normalizeRights,
     readProviso,
@@ -11,6 +12,7 @@ import {
     subtractRights,
     type Proviso,
     type Right,
+    type Role,
     type Statement,
 } from "../rights";
 import { createPatternTest, includesClauses, isDivisible, toIamCondition } from "./conditions";
@@ -29,6 +31,31 @@ export function subtractIncluded(rights: readonly Right[] = [], others: readonly
                       .flatMap((part) => subtractValues(part, statements))
                       .flatMap((part) => subtractExclusions(part, statements)),
         ),
+    );
+}
+
+const DENYING_NAME = /^(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll$/;
+
+/** A role has no rights if each of them is denied, or lies outside its boundary. */
+export function applyTotalDenial(role: Role): Role {
+    const { rights = [], limits = [] } = role;
+    const deniesAll = (limit: Right): boolean =>
+        "name" in limit
+            ? DENYING_NAME.test(limit.name) || limit.allows?.length === 0
+            : isAboutEverything(limit, ["*", "*:*"]);
+    const [boundary] = limits.flatMap((limit) => ("name" in limit && limit.allows ? [limit.allows] : []));
+    const isOutside = (right: Right): boolean =>
+        isStatement(right) && boundary?.some((allowed) => statementsOverlap(right, allowed)) === false;
+    const isVoid = (right: Right): boolean =>
+        subtractIncluded([right], limits.filter(isStatement)).every(isOutside);
+    return limits.some(deniesAll) || (limits.length > 0 && rights.length > 0 && rights.every(isVoid))
+        ? { ...role, rights: [] }
+        : role;
+}
+
+function statementsOverlap(a: Statement, b: Statement): boolean {
+    return FIELDS.every((field) =>
+        a[field].some((one) => b[field].some((other) => overlaps(one, other, field))),
     );
 }
 

@@ -13,7 +13,8 @@ import {
     type Gate,
     type Phrase,
 } from "../gate";
-import { applyTotalDenial, normalizeRights, roleSchema, type Right, type Role } from "../rights";
+import { normalizeRights, roleSchema, type Right, type Role } from "../rights";
+import { applyTotalDenial } from "../statements/difference";
 
 /** In the result, an entry has positions in its gate's `roles`, `lists` and `phrases`, for what entries may share. */
 export function toStoredGate({ entries, ...gate }: Gate): object {

@@ -33,7 +33,7 @@ const GITHUB: Issuer = {
         claims: /(^|:)((actor|enterprise|repository(_owner)?|check_run)(_id)?|(job_)?workflow(_ref|_sha)?|(base|head)_ref|event_name|ref_type|repository_visibility|repo_property_[^:]+|run_(id|number|attempt)|runner_environment|sha):/,
         starts: [...REPOSITORIES, ...CONTEXTS],
     },
-    mistake: /^repo:[^:]+\.git:/,
+    mistake: /^repo:[^:]+\.git:|refs\/(heads|tags)\/refs\/|\$\{[^:]*\}/,
     example:
         '"repo:<owner>/<name>:" and then "ref:refs/heads/<branch>", "ref:refs/tags/<tag>", "environment:<name>" or "pull_request"',
 };
@@ -69,6 +69,9 @@ const PIPELINE_ISSUERS =
     /^(agent\.buildkite\.com|oidc\.(circleci\.com|vercel\.com|codefresh\.io)|api\.(bitbucket\.org|pulumi\.com)|vstoken\.dev\.azure\.com|[^/]+\.spacelift\.io|scalr\.io)(\/|$)/;
 /** A self-hosted issuer may have any URL. */
 const PIPELINE_SUBJECTS = /^(repo|project_path|project_id|organization|system:serviceaccount):/;
+
+/** GitHub's and GitLab's IDs are numbers, which people mistake for names. */
+const NUMERIC_CLAIM = /^(actor|enterprise|repository(_owner)?|namespace|project|user)_id$/;
 
 /** The claims that name where a job runs, and so change along with its subject. */
 export const JOB_CLAIMS = [
@@ -121,6 +124,11 @@ export function findContradictedClaim(entry: Entry): string | undefined {
     const subject = readCondition(conditions.subject);
     const issuer = ISSUERS.find(({ url }) => url.test(readIssuer(entry)));
     if (subject === undefined || issuer === undefined) return undefined;
+    const isName = (value: string): boolean => /[^\d*?]/.test(value);
+    const misnamed = Object.keys(conditions).find(
+        (claim) => NUMERIC_CLAIM.test(claim) && listValues(conditions[claim]).every(isName),
+    );
+    if (misnamed !== undefined) return misnamed;
     const fields = [...subject.matchAll(/([^:]+):([^:]+)/g)].map(([, claim = "", value]) => [claim, value]);
     if (issuer === GITHUB) {
         const hasNoEnvironment = /^repo:[^:]+:(pull_request|ref:[^:]+)$/.test(subject);

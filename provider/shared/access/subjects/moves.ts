@@ -36,13 +36,13 @@ export function listReplacements({ lost, gained }: GateChange): readonly Replace
     }));
 }
 
-/** Returns whether only pipelines lose their subjects, and one of them gets another in the same role. */
+/** Returns whether only pipelines lose their subjects, and one of them gets another subject or other claims in the same role. */
 export function movesPipeline(change: GateChange): boolean {
     const isRegular = ({ isAuxiliary }: Entry): boolean => isAuxiliary !== true;
     return (
         change.lost.filter(isRegular).every(isPipeline) &&
         listReplacements(change).some(({ lost, gained }) =>
-            lost.filter(isRegular).some((from) => gained.some((to) => isMove(from, to))),
+            lost.filter(isRegular).some((from) => isPipeline(from) && gained.some(isPipeline)),
         )
     );
 }

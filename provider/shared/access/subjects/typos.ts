@@ -33,7 +33,11 @@ export function splitWords(value: string): readonly string[] {
 export function listTypos(value: string, former: string): readonly Typo[] {
     const formerWords = splitWords(former);
     const typos = splitWords(value)
-        .map((written, index) => ({ written, meant: formerWords[index] ?? written }))
+        .map((word, index) => {
+            const meant = formerWords[index] ?? word;
+            // A move to GitHub's immutable subjects adds an ID to each name.
+            return { written: meant.includes("@") ? word : word.replace(/@\d+$/, ""), meant };
+        })
         .filter(({ written, meant }) => isSlip(written, meant));
     return typos.length === 0 && isSlip(value, former) ? [{ written: value, meant: former }] : typos;
 }

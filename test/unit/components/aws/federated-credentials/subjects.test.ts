@@ -85,6 +85,29 @@ describe("a pipeline's subject", () => {
         expect(review(MASTER, MAIN, more)).toMatch(/^This change would lock out everybody/);
     });
 
+    test("moves in its claims too", () => {
+        const role = (ref: string) => ({ subjects: [`${SHOP}:environment:prod`], claims: { ref: [ref] } });
+        const [before, after] = [role("refs/heads/master"), role("refs/heads/main")];
+        expect(review(before, after)).toMatch(PASSES);
+        expect(review(before, after, { protect: ["ci"] })).toMatch(/^This change would lock out/);
+        expect(review(before, role("refs/heads/mian"))).toContain("looks like a typo");
+    });
+
+    test.each<Role>([
+        on("main", "repo:example@12/shpo@34"),
+        on("refs/heads/main"),
+        on("${branch}"),
+        { subjects: [MAIN], claims: { actor_id: ["alice"] } },
+        { subjects: [MAIN], claims: { repository_owner_id: ["example"] } },
+    ])("does not become %j", (role) => {
+        expect(review(MAIN, role)).toContain("probably no token has");
+    });
+
+    test("gets one row for another actor", () => {
+        const role = (...ids: string[]) => ({ subjects: [MAIN], claims: { actor_id: ids } });
+        expect(review(role("5", "6"), role("5", "6", "7"))).toMatch(/^Who gets in.* actor_id 7$/);
+    });
+
     test("stays if the provider or the session changes too, and so does a person's", () => {
         const provider = { oidc: { issuer: `https://${HUB}/example`, clientIds: ["sts"] } };
         const planned = [describeGate("it", provider, [{ name: "ci", subjects: [MAIN] }])];

@@ -6,7 +6,10 @@ import { compareRoles } from "../../../../../provider/shared/access/entry-rights
 import type { Entry } from "../../../../../provider/shared/access/gate";
 import { formatTable } from "../../../../../provider/shared/access/result";
 import { isStatement, type Role, type Statement } from "../../../../../provider/shared/access/rights";
-import { subtractIncluded } from "../../../../../provider/shared/access/statements/difference";
+import {
+    applyTotalDenial,
+    subtractIncluded,
+} from "../../../../../provider/shared/access/statements/difference";
 import { formatRight } from "../../../../../provider/shared/access/statements/text";
 import { describeGateChange } from "../../../../../provider/shared/access/text";
 
@@ -233,4 +236,26 @@ describe("the table", () => {
             "+ repo:example/app-{a, b, c, d, e, f}:*: as role ci",
         ]);
     });
+});
+
+test.each<[string, Role, number]>([
+    ["a boundary of other actions", bounded(on("ec2:*")), 0],
+    ["a boundary of other resources", bounded(on("s3:*", "b/*")), 0],
+    ["a denial of all its actions", { limits: [on("s3:*")] }, 0],
+    [
+        "a denial and a boundary together",
+        { limits: [on("s3:Get"), { name: "it", allows: [on("s3:Get")] }] },
+        0,
+    ],
+    ["a boundary with one of its actions", bounded(on("s3:G*")), 1],
+    ["a denial of one action", { limits: [on("s3:Get")] }, 1],
+    ["a denial under a condition", { limits: [{ ...when("Bool", true), actions: ["s3:*"] }] }, 1],
+    ["a boundary that was not read", { limits: [{ name: "the boundary" }] }, 1],
+])("with %s, a role has rights only if one is left", (_title, limits, count) => {
+    expect(applyTotalDenial({ ...limits, rights: [on("s3:Get s3:Put", "a/*")] }).rights).toHaveLength(count);
+});
+
+test("a boundary that allows everything takes nothing away", () => {
+    expect(compare({}, bounded(on("*")))).toEqual({ gains: [], losses: [] });
+    expect(compare(bounded(on("*")), bounded(on("s3:*"))).losses).toHaveLength(1);
 });
