@@ -203,7 +203,7 @@ type RoleChange = Readonly<
     Record<"lostRights" | "lostPolicies" | "addedLimits" | "gainedRights" | "liftedLimits", readonly string[]>
 >;
 
-const AWS_POLICY = /^arn:[\w-]+:iam::aws:policy\//;
+const AWS_POLICY = /arn:[\w-]+:iam::aws:policy\//;
 const NO_ROLE: Role = {};
 const changes = new WeakMap<Role, WeakMap<Role, RoleChange>>();
 
@@ -294,7 +294,9 @@ function formatDifference(
     change: "comes" | "goes",
     format: (right: Right) => string = formatRight,
 ): string[] {
-    const names = parts.filter((right) => !isStatement(right)).map((right) => format(right));
+    const names = parts.flatMap((right) =>
+        isStatement(right) ? [] : format({ ...right, name: right.name.replace(AWS_POLICY, "") }),
+    );
     const statements = parts.filter(isStatement).map((statement) => {
         const shared = listSharedParts(statement, others)
             .filter(({ proviso }) => change === "goes" || proviso !== undefined)

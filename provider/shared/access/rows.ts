@@ -67,7 +67,7 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
             const count = new Set(changes.map(({ entry }) => entry.who)).size;
             const who = count > 1 ? `${role} (${count} subjects)` : role;
             return changes.flatMap(({ entry, details }) =>
-                details.map((text) => toRow(wanted, entry, who, [shortenRight(text)])),
+                details.map((text) => toRow(wanted, entry, who, [text])),
             );
         });
     };
@@ -250,15 +250,7 @@ function listWidened(entry: Entry, removed: readonly Entry[]): readonly string[]
 
 function describeRights({ role }: Entry): readonly string[] {
     const { gainedRights, addedLimits } = compareRoles(undefined, role);
-    return [...gainedRights, ...addedLimits].map(shortenRight);
-}
-
-/** Names AWS's own policies without their ARN, except where one is a statement's resource. */
-function shortenRight(right: string): string {
-    return right.replaceAll(
-        /(?<=^|, |by |boundary |whatever |longer |with )arn:[\w-]+:iam::aws:policy\//g,
-        "",
-    );
+    return [...gainedRights, ...addedLimits];
 }
 
 function shortenDigests(value: string): string {

@@ -42,7 +42,7 @@ function withCompleteAccess(child: Child): Child {
     const complete = valueAt(secretAccess, ["value"]) ?? access;
     const unmarked = JSON.stringify(
         [complete, valueAt(history, ["value"])].map((text): unknown => JSON.parse(String(text))),
-        (key, value: unknown) => (key === "isSecret" ? undefined : value),
+        (key, value: unknown) => (["isSecret", "nonSecret"].includes(key) ? undefined : value),
     );
     return { ...child, inputs: { ...others, access: JSON.parse(unmarked) as unknown } };
 }
