@@ -47,10 +47,11 @@ test.each<[string, object, string, string[]]>([
     ],
     [
         "partly overruled",
-        inline({ own, stop: toPolicy("Deny", "s3:*") }),
+        inline({ own, stop: toPolicy("Deny", "s3:Put*") }),
         "warned",
-        ["- role deploy: limited by a denial of s3:* on *"],
+        ["- role deploy: limited by a denial of s3:Put* on *"],
     ],
+    ["overruled in all that it allows", inline({ own, stop: toPolicy("Deny", "s3:*") }), "refused", []],
     ["overruled", inline({ own, stop: toPolicy("Deny", "*") }), "refused", []],
     ["overruled for all services", inline({ own, stop: toPolicy("Deny", "s3:*", "*:*") }), "refused", []],
     [
@@ -78,7 +79,7 @@ test.each<[string, object, string, string[]]>([
 
 test.each([
     { Condition: { Bool: { "aws:SecureTransport": "false" } } },
-    { NotAction: "iam:*" },
+    { NotAction: "s3:Get*" },
     { NotResource: "a" },
 ])("a denial with %j is only a limit", async (proviso) => {
     const stop = { Statement: { Effect: "Deny", ...proviso } };
