@@ -32,7 +32,7 @@ const ROLE: Deployer = {
  * STS only names the last role of a chain. Returns whether an entry's role may be an earlier one: the last role's trust
  * policy names it, or it is given the right to assume roles. An administrator needs no other role of its account.
  */
-function mayLeadTo({ conditions, role, hasAllRights }: Entry, trustPolicy = ""): boolean {
+export function mayLeadTo({ conditions, role, hasAllRights }: Entry, trustPolicy = ""): boolean {
     const name = readCondition(conditions.role) ?? "";
     const assumesRoles = (right: Right): boolean =>
         isStatement(right) &&
@@ -71,7 +71,7 @@ export function createRoleLookup(
     let releaseChild: (verdict: { readonly isConfirmed: false }) => void;
     const askCaller = (provider: Provider) =>
         aws("getCallerIdentity").getCallerIdentity({}, { parent: getChild(), ...(provider && { provider }) });
-    const readTrust = async (name: string, provider: Provider): Promise<string | undefined> =>
+    const readTrust = async (name: string, provider: Provider): Promise<string> =>
         (await aws("iam/getRole").getRole({ name }, { parent: getChild(), provider })).assumeRolePolicy;
     const surveyProviders = async () => {
         const given = getChild().getProvider("aws:index:getCallerIdentity");
@@ -110,7 +110,8 @@ export function createRoleLookup(
                     .filter(losesEverybody)
                     .flatMap((gate) => gate.lost);
                 if (current === undefined || lost.length === 0) return { current };
-                const trust = await readTrust(current, provider).catch(() => undefined);
+                // Users' unit tests have no account.
+                const trust = hasTestingMocks() ? "" : await readTrust(current, provider).catch(() => "");
                 return { current, isUnanswered: lost.some((entry) => mayLeadTo(entry, trust)) };
             };
             const isChildChanging = changesIdentityProvider(change.deployed, change.planned);

@@ -28,30 +28,36 @@ test("the identity provider loses its protection only for a confirmed lock-out, 
     const stack = await deploy(() => {
         new FederatedCredentials("sso", { oidc: GITHUB, roles: ROLES });
     });
+    // The preview of another issuer asks whether the account has its provider.
+    const call = ({ token }: pulumi.runtime.MockCallArgs) =>
+        token.endsWith(":getOpenIdConnectProvider") ? {} : undefined;
     const isProtected = async (changes: object) => {
-        const { outputs } = await stack.preview(async () => {
-            hideMocks();
-            let provider: pulumi.CustomResourceOptions = {};
-            // The mock monitor cannot run a transform, so it is taken out and run here.
-            const takeTransforms: pulumi.ResourceTransformation = ({ name, props, opts }) => {
-                if (name !== "sso-provider") return undefined;
-                provider = opts;
-                return { props, opts: { ...opts, transforms: [], protect: false } };
-            };
-            new FederatedCredentials(
-                "sso",
-                { oidc: GITHUB, roles: ROLES, ...changes },
-                { transformations: [takeTransforms] },
-            );
-            const result = await provider.transforms?.[0]?.({
-                name: "",
-                type: "",
-                custom: true,
-                props: {},
-                opts: provider,
-            });
-            return { isProtected: (result?.opts ?? provider).protect === true };
-        });
+        const { outputs } = await stack.preview(
+            async () => {
+                hideMocks();
+                let provider: pulumi.CustomResourceOptions = {};
+                // The mock monitor cannot run a transform, so it is taken out and run here.
+                const takeTransforms: pulumi.ResourceTransformation = ({ name, props, opts }) => {
+                    if (name !== "sso-provider") return undefined;
+                    provider = opts;
+                    return { props, opts: { ...opts, transforms: [], protect: false } };
+                };
+                new FederatedCredentials(
+                    "sso",
+                    { oidc: GITHUB, roles: ROLES, ...changes },
+                    { transformations: [takeTransforms] },
+                );
+                const result = await provider.transforms?.[0]?.({
+                    name: "",
+                    type: "",
+                    custom: true,
+                    props: {},
+                    opts: provider,
+                });
+                return { isProtected: (result?.opts ?? provider).protect === true };
+            },
+            { mocks: { call } },
+        );
         return outputs.isProtected;
     };
     const oidc = { ...GITHUB, issuer: "https://other.example.org" };

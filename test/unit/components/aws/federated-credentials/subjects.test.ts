@@ -2,6 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { describeGate, type TrustingRole } from "../../../../../components/aws/federated-credentials/access";
+import { mayLeadTo } from "../../../../../components/aws/federated-credentials/deployer";
 import { readCondition } from "../../../../../provider/shared/access/gate";
 import { formatTable } from "../../../../../provider/shared/access/result";
 import { reviewAccess, type ReviewRequest } from "../../../../../provider/shared/access/review";
@@ -248,24 +249,28 @@ describe("the component", () => {
         });
 
     test.each([
-        ["names it", "role/pipelines/ci", "s3:GetObject", /lock out everybody.*to\s+assume\s+another/s],
-        ["trusts the account, and it may assume roles", "root", "sts:Assume*", /lock out everybody/],
-        ["trusts the account", "root", "s3:GetObject", /^passed$/],
-        ["names another", "role/other-ci", "s3:GetObject", /^passed$/],
-    ])("decides a move if the role that deploys %s", async (_title, trusted, Action, expected) => {
+        ["sts:Assume*", /lock out everybody.*to\s+assume\s+another/s],
+        ["s3:GetObject", /^passed$/],
+    ])("decides the move of a role that may call %s, if another role deploys", async (Action, expected) => {
         const policy = JSON.stringify({ Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
         const role = { managedPolicies: {}, inlinePolicies: { own: policy } };
-        const Principal = { AWS: `arn:aws:iam::123456789012:${trusted}` };
-        const call = ({ token }: pulumi.runtime.MockCallArgs) => {
-            if (token.endsWith(":getCallerIdentity"))
-                return { arn: "arn:aws:sts::123456789012:assumed-role/deploy/it", accountId: "123456789012" };
-            return token.endsWith(":getRole")
-                ? { assumeRolePolicy: JSON.stringify({ Statement: [{ Effect: "Allow", Principal }] }) }
-                : undefined;
-        };
+        const caller = { arn: "arn:aws:sts::123456789012:assumed-role/deploy/it", accountId: "123456789012" };
+        const call = ({ token }: pulumi.runtime.MockCallArgs) =>
+            token.endsWith(":getCallerIdentity") ? caller : undefined;
         const stack = await deploy(federate(MASTER, {}, role));
         const preview = stack.preview(federate(MAIN, {}, role), { mocks: { call } });
         expect(await preview.then(() => "passed", String)).toMatch(expected);
+    });
+
+    test.each([
+        ["role/pipelines/ci", true],
+        ["role/other-ci", false],
+        ["root", false],
+    ])("may lead to a role that trusts %s: %s", (trusted, expected) => {
+        const trust = JSON.stringify({ Principal: { AWS: `arn:aws:iam::123456789012:${trusted}` } });
+        expect(mayLeadTo({ who: MAIN, how: [], conditions: { role: { equals: "ci" } } }, trust)).toBe(
+            expected,
+        );
     });
 
     test("lets the only subject move, unless AWS does not say who deploys", async () => {
