@@ -5,13 +5,12 @@ import { ANCHOR_TYPE, mayGoWithoutState } from "../../provider/engine/engine-nam
 import { stopIfIncomplete } from "./completion";
 import { listDependencies } from "./chain";
 import type { DeployedContext } from "./labels";
-import { spellArgument } from "../../provider/shared/text/naming";
 
 /**
  * Once a component has left the program, none of its code runs, and Pulumi's refusal only quotes the protected
  * resource's name. So the name carries the remedy. It is stored in the state: another wording needs an alias.
  */
-const PROTECTED_SUFFIX = `is-protected: to remove it, first deploy it with ${spellArgument("deletionProtection")}: false`;
+export const PROTECTED_SUFFIX = "is-protected: to remove it, first deploy it with deletionProtection: false";
 
 /** Each child's option `dependsOn`, after the program's transformations. */
 export const declaredDependencies = new WeakMap<pulumi.Resource, unknown>();

@@ -103,7 +103,10 @@ describe("a role with a secret policy", () => {
                 withRole(["s3:Get", "s3:Put"], ["hush:A", "hush:B"], bounded()),
                 /^\+ role deploy: \[secret\]\n\+ role deploy: s3:Put on \*$/m,
             ],
-            [withRole(["s3:Put"], ["hush:B"], bounded()), /^- role deploy: \[secret\]\n- role deploy: s3:Get on \*$/m],
+            [
+                withRole(["s3:Put"], ["hush:B"], bounded()),
+                /^- role deploy: \[secret\]\n- role deploy: s3:Get on \*$/m,
+            ],
             [withRole(["s3:Get"], ["hush:A"]), /^\+ role deploy: no longer limited by \[secret\]$/m],
             [
                 withRole(

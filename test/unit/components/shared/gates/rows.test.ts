@@ -58,7 +58,12 @@ const administrators = (...others: object[]) => ({
 
 test.each<[string, Kind, Changes, Changes]>([
     ["environment (any), no longer only environment prod", AWS, PROD, role(ANY_JOB)],
-    ["environment *, no longer only environment prod", AWS, PROD, role({ ...ANY_JOB, claims: { environment: ["*"] } })],
+    [
+        "environment *, no longer only environment prod",
+        AWS,
+        PROD,
+        role({ ...ANY_JOB, claims: { environment: ["*"] } }),
+    ],
     ["as role deploy, no longer only environment prod", AWS, PROD, role({ subjects: ["repo:example/*"] })],
     ["including bot", AWS, role({ excludedClaims: { actor: ["bot"] } }), {}],
     [

@@ -22,7 +22,8 @@ const EXCEPTIONS = [
     // The keys of a JSON file, and a field of a CRL.
     "provider/cloudhsm/quorum/policy.ts",
     "provider/pki/x509/revocation-list.ts",
-    // The text of a deployed alert, and texts that older releases have stored.
+    // A resource's name, the text of a deployed alert, and texts that older releases have stored.
+    "components/shared/anchor.ts",
     "components/vault/vault-monitoring/alerts.ts",
     "provider/shared/access/stored/",
 ];
