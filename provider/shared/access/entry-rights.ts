@@ -11,7 +11,7 @@ import {
     type Right,
     type Role,
 } from "./rights";
-import { listSharedParts, subtractIncluded } from "./statements/difference";
+import { findBoundary, listSharedParts, subtractIncluded } from "./statements/difference";
 import { formatLimit, formatRight, formatStatement } from "./statements/text";
 
 /** Returns the entry as a caller who must still get in: one who has rights needs to keep some. */
@@ -220,8 +220,6 @@ export function compareRoles(before = NO_ROLE, after = NO_ROLE): RoleChange {
 type Side = readonly [all: readonly Right[] | undefined, nonSecret: readonly Right[] | undefined];
 
 function describeChange(before: Role, after: Role): RoleChange {
-    const findBoundary = (limits: readonly Right[] = []) =>
-        limits.flatMap((limit) => ("name" in limit && limit.allows ? [limit.allows] : []))[0];
     const hasBoundaries = [before, after].every(({ limits }) => findBoundary(limits));
     const rights = (role: Role): Side => [role.rights, role.nonSecret?.rights];
     const limits = (role: Role): Side => [

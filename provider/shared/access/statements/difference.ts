@@ -34,6 +34,11 @@ export function subtractIncluded(rights: readonly Right[] = [], others: readonly
     );
 }
 
+/** Returns the statements that a role's boundary allows, if its document was read. */
+export function findBoundary(limits: readonly Right[] = []): readonly Statement[] | undefined {
+    return limits.flatMap((limit) => ("name" in limit && limit.allows ? [limit.allows] : []))[0];
+}
+
 const DENYING_NAME = /^(the boundary )?arn:[\w-]+:iam::aws:policy\/AWSDenyAll$/;
 
 /** A role has no rights if each of them is denied, or lies outside its boundary. */
@@ -43,7 +48,7 @@ export function applyTotalDenial(role: Role): Role {
         "name" in limit
             ? DENYING_NAME.test(limit.name) || limit.allows?.length === 0
             : isAboutEverything(limit, ["*", "*:*"]);
-    const [boundary] = limits.flatMap((limit) => ("name" in limit && limit.allows ? [limit.allows] : []));
+    const boundary = findBoundary(limits);
     const isOutside = (right: Right): boolean =>
         isStatement(right) && boundary?.some((allowed) => statementsOverlap(right, allowed)) === false;
     const isVoid = (right: Right): boolean =>
