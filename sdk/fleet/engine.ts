@@ -97,10 +97,7 @@ export async function runAccount(
     try {
         const { workDir, policyPacks, policyPackConfigs } = settings;
         const environment = { ...settings.environment, ...account.environment };
-        const { PULUMI_OPTION_CONFIG_FILE: otherFile, PULUMI_OPTION_POLICY_PACK: otherPack } = {
-            ...process.env,
-            ...environment,
-        };
+        const { PULUMI_OPTION_CONFIG_FILE: otherFile } = { ...process.env, ...environment };
         const ownPath = join(workDir, settings.stackFile.replace("<stack>", basename(account.stack)));
         const own = readStackFile(otherFile ? resolve(workDir, otherFile) : ownPath);
         const secretsProvider = settings.secretsProvider ?? own.key.secretsprovider;
@@ -147,8 +144,8 @@ export async function runAccount(
             policyPacks,
             policyPackConfigs,
         } as const;
-        // The Automation API's `up` skips the preview, and would find a violation only after changing other resources.
-        if (operation === "up" && (policyPacks.length > 0 || otherPack)) {
+        // The Automation API's `up` skips the preview, and would be refused only after it has written a managed policy.
+        if (operation === "up") {
             const noteCount = notes.length;
             signal.throwIfAborted();
             await stack.preview(runOptions);

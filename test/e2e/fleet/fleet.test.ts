@@ -1,6 +1,6 @@
 /** Fleets on the real engine: several accounts at once, one of them refused and one throttled; and canaries that hold. */
 import assert from "node:assert/strict";
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import {
@@ -61,7 +61,8 @@ describe("fleets on the real engine", function () {
     const triesOf = (report: FleetReport, name: string) =>
         report.accounts.find(({ account }) => account === name)?.tries;
     const callsOf = (name: string) => place.emulators.get(name)?.calls.length;
-    const stacks = () => readdirSync(join(place.directory, "backend", ".pulumi", "stacks", "fleet")).join();
+    const folderOfStacks = () => join(place.directory, "backend", ".pulumi", "stacks", "fleet");
+    const stacks = () => readdirSync(folderOfStacks()).join();
     const rulesOf = (name: string) => place.emulators.get(name)?.account.rules().length;
 
     it("begins nothing else where the canary is refused", async () => {
@@ -74,6 +75,8 @@ describe("fleets on the real engine", function () {
         assert.match(report.accounts[0]?.reasons.join() ?? "", REFUSAL);
         assert.deepEqual(["refused", "p1", "p2"].map(callsOf), [0, 0, 0], "no call was made");
         assert.doesNotMatch(stacks(), /p[12]/, "no stack was made");
+        const state = readFileSync(join(folderOfStacks(), "refused.json"), "utf8");
+        assert.doesNotMatch(state, /urn:pulumi/, "the preview refused, so no update began");
     });
 
     it("brings up all other accounts, though one is refused and one throttled", async () => {
