@@ -2,7 +2,7 @@
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import type { Manifest } from "../../../provider/vault/snapshot/manifest";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
+import { getSavedTime, lastSavedFirst, type StoredSnapshot } from "./catalogue";
 
 export interface Cluster {
     readonly clusterId: string;
@@ -21,6 +21,7 @@ interface Group {
 }
 
 const MAX_NAMES = 3;
+const LONGEST_PAUSE_MS = 7 * 24 * 3_600_000;
 
 /**
  * Groups snapshots by cluster, and returns first the one that saved last. The id is not enough, because a server that
@@ -74,8 +75,8 @@ function isOfSameJob(a: Manifest, b: Manifest): boolean {
     return a.host === b.host && a.address === b.address;
 }
 
-/** The manifests of releases up to 0.6.0 do not. */
-function namesItsJob({ manifest }: StoredSnapshot): boolean {
+/** Returns whether the manifest says which job saved it, which those of releases up to 0.6.0 do not. */
+export function namesItsJob({ manifest }: StoredSnapshot): boolean {
     return manifest.address !== undefined;
 }
 
@@ -155,8 +156,9 @@ function hasReplaced(later: Cluster, earlier: Cluster): boolean {
     const first = earlier.snapshots.at(-1) ?? earlier.newest;
     const isBetween = (snapshot: StoredSnapshot): boolean =>
         lastSavedFirst(snapshot, first) < 0 && lastSavedFirst(earlier.newest, snapshot) < 0;
-    const isInItsPlace =
-        !namesItsJob(earlier.newest) || isOfSameJob(earlier.newest.manifest, later.newest.manifest);
+    const isInItsPlace = namesItsJob(earlier.newest)
+        ? isOfSameJob(earlier.newest.manifest, later.newest.manifest)
+        : earlier.clusterId === later.clusterId;
     return namesItsJob(later.newest) && isInItsPlace && !later.snapshots.some(isBetween);
 }
 
@@ -216,15 +218,33 @@ export function findCurrentCluster(
  * Finds the cluster whose latest snapshot a restore takes. A server that was restored in place does not count twice.
  * @throws SnapshotRefused if the folder has several, since the later one may not have the other's data
  */
-export function findOnlyCluster(clusters: readonly Cluster[]): Cluster | undefined {
+export function findOnlyCluster(clusters: readonly Cluster[], now: Date): Cluster | undefined {
     const [latest, ...earlier] = clusters;
     if (latest === undefined) return undefined;
+    assertOldJobStopped(latest, now);
     const isItsPast = (cluster: Cluster): boolean =>
         cluster.clusterId === latest.clusterId && hasCommonNode(cluster.newest, latest.newest);
     if (earlier.every(isItsPast) && !isAmbiguous(clusters)) return latest;
     throw severalClustersError(
         clusters,
         "Name the snapshot that you want: `portcullis snapshot list` shows all. A cluster that has taken a lost one's place does not have its data.",
+    );
+}
+
+/**
+ * The manifests of 0.6.0 cannot tell its job's upgrade from a second job that saves a copy of the server. Only a missed
+ * turn does. The longest pause counts, up to a week, because a schedule may leave out nights or weekends.
+ */
+function assertOldJobStopped({ snapshots, newest }: Cluster, now: Date): void {
+    const old = snapshots.filter((snapshot) => !namesItsJob(snapshot));
+    const [last] = old;
+    if (last === undefined || last === newest) return;
+    const pauses = old.map((each, at) => getSavedTime(old[at - 1] ?? each) - getSavedTime(each));
+    const waitMs = 1.5 * Math.min(Math.max(...pauses), LONGEST_PAUSE_MS);
+    if (now.getTime() - getSavedTime(last) >= waitMs) return;
+    throw new SnapshotRefused(
+        `The job that saved ${last.id} with a release up to 0.6.0 may still be running. The newer ${newest.id} is of ${describeOrigin(newest.manifest)}.`,
+        `If that is the same job after its upgrade, give ${newest.id} in place of "latest". Otherwise give the snapshot that you want.`,
     );
 }
 

@@ -35,10 +35,11 @@ export async function findSnapshot(
     store: ObjectStore,
     location: SnapshotLocation,
     name: string,
+    now = new Date(),
 ): Promise<SnapshotRef> {
     if (name !== "latest") return readSnapshot(store, location, name);
     const catalogue = await listSnapshots(store, location);
-    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good)), location);
+    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good), now), location);
 }
 
 /**

@@ -14,6 +14,7 @@ import {
 import {
     findCurrentCluster,
     groupByCluster,
+    namesItsJob,
     type CurrentCluster,
 } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { containerSchema, readJobSetting } from "../../../../workloads/vault/snapshot-jobs/job-settings";
@@ -124,10 +125,9 @@ const JOB_PAGE = `"Run each job once" in ${locatePage("docs/start/snapshot-jobs.
 function judgeFolder(catalogue: Catalogue, jobs: Jobs, check: Check, now: Date): Verdict {
     try {
         const savedBy = jobs.saveJob.getSetting("SAVED_BY");
-        const current = findCurrentCluster(
-            groupByCluster(catalogue.good),
-            savedBy === "" ? undefined : savedBy,
-        );
+        // A job without a name was deployed by a release up to 0.6.0, and has saved none of the later manifests.
+        const own = catalogue.good.filter((snapshot) => savedBy !== "" || !namesItsJob(snapshot));
+        const current = findCurrentCluster(groupByCluster(own), savedBy === "" ? undefined : savedBy);
         requireNoNewerDamage(catalogue, current.cluster);
         return check(jobs, current, now, catalogue);
     } catch (error) {

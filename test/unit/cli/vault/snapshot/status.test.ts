@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 /** Checks the bucket on the fourth of January, and returns the findings for the snapshots and for the drills. */
-async function check(store: MemoryStore): Promise<string[]> {
+async function check(store: MemoryStore, state = resources): Promise<string[]> {
     const contents = (await store.list("")).map(
         ({ key, size, lastModified }) =>
             `<Contents><Key>${key}</Key><Size>${size}</Size><LastModified>${lastModified.toISOString()}</LastModified></Contents>`,
@@ -37,7 +37,7 @@ async function check(store: MemoryStore): Promise<string[]> {
         AWS_SECRET_ACCESS_KEY: "test",
         PORTCULLIS_SNAPSHOT_S3_ENDPOINT: s3.plainAddress,
     };
-    const findings = await runChecks(resources, environment, { now: new Date("2026-01-04T12:00:00Z") });
+    const findings = await runChecks(state, environment, { now: new Date("2026-01-04T12:00:00Z") });
     return ["backup snapshot", "backup restore"].map((key) => {
         const { state = "", text = "" } = findings.get(key) ?? {};
         return `${state}: ${text}`;
@@ -53,6 +53,14 @@ test.each([
     ["PPPN", `ok: .* taken the place of another.* ${idOf(3)} of the cluster prod`],
 ])("after the saves %s: %s", async (history, finding) => {
     expect((await check(await fillFolder(history, ORIGINS)))[0]).toMatch(new RegExp(`^${finding}`));
+});
+
+test.each([
+    ["oopp", `attention: The newest snapshot, ${idOf(2)}`],
+    ["popo", `ok: The newest snapshot, ${idOf(4)}`],
+])("a job of 0.6.0 answers for that release's snapshots alone, after %s", async (history, finding) => {
+    const unnamed = JSON.parse(JSON.stringify(resources).replaceAll(`"${savedBy}"`, '""'));
+    expect((await check(await fillFolder(history, ORIGINS), unnamed))[0]).toMatch(finding);
 });
 
 test.each<[string, string, string]>([

@@ -244,6 +244,24 @@ describe("latest", () => {
         },
     );
 
+    test.each(["ooi", "ooJ", "ooU"])(
+        "waits after %s until the job of 0.6.0 has missed a turn",
+        async (history) => {
+            const store = await fill(history);
+            const findAt = (time: string) => findSnapshot(store, LOCATION, "latest", new Date(time));
+            await expect(findAt("2026-01-03T11:00:00Z")).rejects.toThrow(
+                `${idOf(2)} with a release up to 0.6.0`,
+            );
+            expect((await findAt("2026-01-03T13:00:00Z")).manifest.id).toBe(idOf(3));
+        },
+    );
+
+    test("does not wait for a job of 0.6.0 that saved the newest, and is refused if it saves again", async () => {
+        const now = new Date("2026-01-02T01:00:00Z");
+        expect((await findSnapshot(await fill("oo"), LOCATION, "latest", now)).manifest.id).toBe(idOf(2));
+        await expect(findSnapshot(await fill("ooio"), LOCATION, "latest")).rejects.toThrow("2 clusters");
+    });
+
     test("is the newest after a restore in place, but not if both servers go on saving", async () => {
         expect((await findSnapshot(await fill("ppww"), LOCATION, "latest")).manifest.id).toBe(idOf(4));
         await expect(findSnapshot(await fill("ppwpw"), LOCATION, "latest")).rejects.toThrow("2 clusters");
@@ -286,13 +304,13 @@ describe("latest", () => {
         ["Pii", "prod", 1, 0],
         ["PPN", "prod", 3, 1],
         ["ppn", undefined, 3, 1],
-        ["oon", undefined, 3, 1],
+        ["oop", undefined, 3, 0],
         ["pnp", undefined, 3, 1],
     ])("to check after %s, for %s, is that of day %d", async (history, savedBy, day, warnings) => {
         expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
     });
 
-    test.each(["ps", "pc", "PC", "oz", "pnpn", "ppii", "ppjj"])(
+    test.each(["ps", "pc", "PC", "oz", "oos", "pnpn", "ppii", "ppjj"])(
         "to check is refused after %s",
         async (history) => {
             await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
