@@ -32,7 +32,7 @@ export function assessStack(
         ),
         otherAccess: listOtherAccess(details, components),
         findings: [
-            ...reportUnsettled(unsettled),
+            ...reportUnsettled(details, unsettled),
             ...checkSubjects(details, owners, listChildren),
             ...listFindings(details, components, listChildren, period.now),
             ...findFormerSecretIds(details, listChildren, liveFindings, period.now),

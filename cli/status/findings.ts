@@ -15,6 +15,7 @@ import type { ListChildren } from "./gates";
 import { checkImageAges } from "./image-age";
 import type { Finding } from "./report";
 import { findUnfinishedComponents, findUnfinishedKeys, findUnsettledShares } from "./unfinished";
+import { describeRetry } from "./unsettled";
 import { COMPONENTS } from "../../provider/catalogue";
 
 const LOCKOUT_PAGE = locatePage("docs/emergency/locked-out.md");
@@ -103,7 +104,7 @@ function checkDeployment({ state, components, uninitialized }: StateDetails): re
             ...base,
             state: "attention",
             text: `The last deployment left ${joinNamesTruncated(uninitialized.map(parseResourceName), MAX_NAMES)} unfinished.`,
-            remedy: "Run `pulumi refresh`, and then `pulumi up`, which tries again.",
+            remedy: describeRetry(state),
         });
     const hasOwnResource = state.resources.some(({ type }) =>
         /^(portcullis:|pulumi-nodejs:dynamic\/)/.test(type),

@@ -1,7 +1,12 @@
 /** Finds the components whose last change of who gets in did not finish, and who may get in because of that. */
 import { splitGates } from "../../provider/shared/access/coverage";
-import { identifyChild } from "../../provider/engine/engine-names";
-import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
+import { identifyChild, parseUrn } from "../../provider/engine/engine-names";
+import {
+    parseResourceName,
+    type ExportedState,
+    type StateDetails,
+} from "../../provider/engine/exported-state";
+import { formatRefreshCommand, listUnfinished } from "../../provider/engine/progress";
 import { filterByToken } from "../../provider/engine/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import {
@@ -86,12 +91,25 @@ export function addUnsettled(
     return [...byId.values()];
 }
 
-export function reportUnsettled(unsettled: Unsettled): readonly Finding[] {
-    return [...unsettled.keys()].map((urn) => ({
+/** Also reports the components whose update did not finish, but has not changed who gets in. */
+export function reportUnsettled({ state }: StateDetails, unsettled: Unsettled): readonly Finding[] {
+    const byParent = groupBy(filterByToken(state.resources, "shared:Refusal"), ({ parent = "" }) => parent);
+    const unfinished = [...byParent].flatMap(([urn, entries]) => {
+        const types = `${parseUrn(urn).types}$`;
+        const below = state.resources.filter((each) => parseUrn(each.urn).types.startsWith(types));
+        return listUnfinished(entries, new Set(below.map(identifyChild))).length > 0 ? urn : [];
+    });
+    return [...new Set([...unsettled.keys(), ...unfinished])].map((urn) => ({
         component: parseResourceName(urn),
         topic: "deployment",
         state: "attention",
-        text: UNFINISHED_WARNING,
-        remedy: "Run `pulumi up` without `--target` or `--exclude`. It tries again, and shows the error if it remains.",
+        text: unsettled.has(urn)
+            ? UNFINISHED_WARNING
+            : "Its last update did not finish, so the state may not show what it has written.",
+        remedy: describeRetry(state),
     }));
+}
+
+export function describeRetry({ stack = "" }: ExportedState): string {
+    return `Run \`${formatRefreshCommand(stack.slice(stack.indexOf("/") + 1))}\`. It tries again, and shows the error if it remains.`;
 }

@@ -50,7 +50,11 @@ export function listDependencies(children: Children): NonNullable<Dependencies> 
 }
 
 /** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
-export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): NonNullable<Dependencies> {
+export function waitForCheck(
+    passed: Promise<unknown>,
+    dependsOn: Dependencies,
+    others: readonly pulumi.Resource[] = [],
+): NonNullable<Dependencies> {
     // The cast is safe: Pulumi's SDK flattens lists at any depth. The result is a list, which transformations can extend.
-    return [dependsOn ?? [], passed.then(() => [])].flat() as NonNullable<Dependencies>;
+    return [dependsOn ?? [], passed.then(() => others)].flat() as NonNullable<Dependencies>;
 }

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
 import { announceRun } from "../../provider/engine/classes/announce";
-import { canRunProviders } from "../../provider/engine/classes/engine";
+import { canRunProviders, hasRealEngine } from "../../provider/engine/classes/engine";
 import { readStackState } from "../../provider/engine/classes/stack-state";
 import { IDENTITY_OUTPUT, identifyChild, parseUrn } from "../../provider/engine/engine-names";
 import { declaredDependencies, ProtectionAnchor } from "./anchor";
@@ -15,6 +15,7 @@ import { createOwnerCheck } from "./owners/check";
 import { withRevocableGrants } from "./revocable-grants";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
+import { Progress } from "./state/progress";
 import { resolveUrn } from "./arguments/plain-values";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";
@@ -40,7 +41,7 @@ export type Context<Tags = ComponentContext["tags"]> = DeployedContext &
 interface Internals {
     readonly deployed: DeployedContext;
     readonly readRenamed: DeploymentReader["readRenamed"];
-    /** What the anchor depends on: all resources below the component, except reads. */
+    /** What the anchor depends on: all resources below the component, except the reads that store nothing. */
     readonly children: readonly pulumi.Resource[];
     /** Lists all that is declared or deployed below the component, by `identifyChild`. */
     readonly listChildIds: () => Promise<readonly string[]>;
@@ -73,17 +74,27 @@ export abstract class Component extends pulumi.ComponentResource {
         });
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
         let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
+        let progress: Progress | undefined = undefined;
         // This one comes after the program's own, which may rename or import a child.
         options.transformations?.push((child) => {
             declaredDependencies.set(child.resource, child.opts.dependsOn);
-            return checkChild?.(child) ?? checkOwner?.(child);
+            const checked = checkChild?.(child) ?? checkOwner?.(child);
+            progress?.watch(child);
+            return checked;
         });
         super(type, name, {}, withRevocableGrants(options, retainWarning));
         const guard = createGuard(name, this);
-        const { readRenamed, ...readers } = createDeploymentReader(this, opts, guard, state);
+        const { readRenamed, readProgress, ...readers } = createDeploymentReader(this, opts, guard, state);
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
         children = [];
-        const deployed = { kind, name, guard, ...readers };
+        const anchored = children;
+        // The simulated engine keeps nothing of an update that fails.
+        if (hasRealEngine())
+            progress = new Progress({ name, parent: this, guard }, { ...readers, readProgress }, (end) => {
+                anchored.push(end);
+            });
+        const readChildren = () => progress?.check().then(readers.readChildren) ?? readers.readChildren();
+        const deployed = { kind, name, guard, ...readers, readChildren };
         const listChildIds = async (): Promise<readonly string[]> => {
             const last = state === undefined ? [] : await readers.readChildren();
             return [...new Set([...declared, ...last.map(identifyChild)])].sort();

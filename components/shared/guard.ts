@@ -1,6 +1,7 @@
 /** Fails the Pulumi run when a component finds an error after its constructor has returned. */
+import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../provider/engine/classes/engine";
+import { canRunProviders, oncePerRun } from "../../provider/engine/classes/engine";
 import { Refusal } from "../../provider/engine/classes/refusal";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { getNaming, withNaming } from "../../provider/shared/text/naming";
@@ -15,6 +16,24 @@ import { isRefusal } from "../../provider/shared/errors";
 export type Guard = <T>(work: () => T | Promise<T>) => Promise<T>;
 
 const failureReports = new WeakMap<pulumi.Resource, Promise<unknown>>();
+
+/** How long a refusal waits for the writes under way. One that takes longer leaves its update unfinished. */
+const CLEANUP_TIMEOUT_MS = 15_000;
+
+/** What all components of a run have to finish before a refusal ends it. They start no write once it is refused. */
+export const getRefusalState = oncePerRun(() => ({
+    isRefused: false,
+    cleanups: new Array<() => Promise<unknown>>(),
+}));
+
+/** Never rejects. */
+async function runCleanups(): Promise<void> {
+    const state = getRefusalState();
+    state.isRefused = true;
+    if (state.cleanups.length === 0) return;
+    const done = Promise.allSettled(state.cleanups.map((cleanup) => cleanup()));
+    await Promise.race([done, sleep(CLEANUP_TIMEOUT_MS, undefined, { ref: false })]);
+}
 
 /**
  * Creates a guard, which reports a component's first error by declaring a Refusal, a resource that always fails.
@@ -32,7 +51,7 @@ export function createGuard(name: string, parent: pulumi.Resource): Guard {
             if (error instanceof Error && canRunProviders()) {
                 if (isRefusal(error)) announce({ refused: 1 });
                 // The Refusal is declared at once, so that the program cannot end while the message is being masked.
-                const message = masked.then(() => error.message);
+                const message = Promise.all([masked, runCleanups()]).then(() => error.message);
                 if (!failureReports.has(parent)) failureReports.set(parent, failRun(name, parent, message));
                 await failureReports.get(parent);
             }

@@ -103,6 +103,9 @@ export const OTHER_OUTSCALE_TYPES = /^outscale:.*:(ApiAccessRule|Ca|AccessKey)$/
 /** The id of a Refusal that only asks which resources would delete their objects (docs/adr/0081). */
 export const OWNER_LOOKUP_ID = "owners";
 
+/** The id of a Refusal that only asks what a refresh has read (docs/adr/0052). */
+export const REFRESH_LOOKUP_ID = "refresh";
+
 /** Unlike its URN, a child's type and name stay the same when a parent moves. */
 export function identifyChild(
     child: { readonly type: string } & (Record<"urn", string> | Record<"name", string>),

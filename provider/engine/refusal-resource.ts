@@ -1,13 +1,20 @@
 /** Implements the Refusal resource. A component declares one to fail the run, because its `check` always fails. */
 import { z } from "zod";
-import { OWNER_LOOKUP_ID } from "./engine-names";
+import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "./engine-names";
 import { checkInputs } from "./inputs";
+import { PROGRESS_IDS, type ProgressEntry } from "./progress";
 import { NOTHING_CHANGED, type ResourceType } from "./resource";
-import { exportHoldings, type Holdings } from "./stack-export";
+import { exportHoldings, exportRefreshSigns, type Holdings, type RefreshSigns } from "./stack-export";
 
 const schema = z.object({ message: z.string() });
 type Inputs = z.infer<typeof schema>;
-type State = Inputs & { lookup?: { stack: string; urns: string[] }; holdings?: Holdings };
+type State = Inputs & {
+    lookup?: { stack: string; urns: string[] };
+    holdings?: Holdings;
+    signs?: RefreshSigns;
+    entry?: ProgressEntry;
+    progress?: ProgressEntry;
+};
 
 export const refusalResource: ResourceType<Inputs, State, undefined> = {
     token: "shared:Refusal",
@@ -21,12 +28,18 @@ export const refusalResource: ResourceType<Inputs, State, undefined> = {
     },
     diff: () => NOTHING_CHANGED,
     create: (inputs) => Promise.reject(new Error(inputs.message)),
-    async read(id, { lookup, ...state }, context) {
+    async read(id, { lookup, entry, ...state }, context) {
+        // Only a program passes an entry, and only a refresh passes the stored one.
+        if (entry !== undefined) return { id, state: { ...state, progress: entry } };
+        if (state.progress !== undefined) return { id: PROGRESS_IDS.refreshed, state };
         // An error with a name of its own is printed without a stack trace.
-        if (id !== OWNER_LOOKUP_ID) throw Object.assign(new Error(state.message), { name: "Refusal" });
+        if (id !== OWNER_LOOKUP_ID && id !== REFRESH_LOOKUP_ID)
+            throw Object.assign(new Error(state.message), { name: "Refusal" });
         // A refresh reads the answer again.
         if (lookup === undefined) return { id, state };
         context.declared.stack = lookup.stack;
+        if (id === REFRESH_LOOKUP_ID)
+            return { id, state: { ...state, signs: await exportRefreshSigns(context) } };
         return { id, state: { ...state, holdings: await exportHoldings(lookup.urns, context) } };
     },
     update: (_id, _state, inputs) => Promise.reject(new Error(inputs.message)),

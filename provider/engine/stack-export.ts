@@ -18,6 +18,7 @@ import {
     toEngineTypes,
     WITHOUT_STATE,
 } from "./engine-names";
+import { PROGRESS_IDS } from "./progress";
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
 import { LIMITS } from "../shared/input/limits";
@@ -47,6 +48,7 @@ export function exportStack(
 const nodeSchema = z.object({
     urn: z.string(),
     type: z.string(),
+    id: z.string().optional(),
     dependencies: z.array(z.string()).nullish(),
     parent: z.string().optional(),
     deletedWith: z.string().optional(),
@@ -80,6 +82,17 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
     });
 }
 
+/** The URNs of the progress entries that a refresh has read, and of the resources whose last write has failed. */
+export type RefreshSigns = Readonly<Record<"refreshed" | "failed", readonly string[]>>;
+
+export async function exportRefreshSigns(context: RunContext): Promise<RefreshSigns> {
+    const resources = await readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+    return {
+        refreshed: resources.filter(({ id }) => id === PROGRESS_IDS.refreshed).map(({ urn }) => urn),
+        failed: resources.filter(({ initErrors }) => (initErrors ?? []).length > 0).map(({ urn }) => urn),
+    };
+}
+
 /** How a resource holds its object. Resources are named by their URNs. */
 export interface Holding {
     readonly provider: string | undefined;
@@ -88,8 +101,6 @@ export interface Holding {
     readonly isRetained: boolean;
     /** Whether an interrupted replacement has already deleted the object. */
     readonly isDeleted: boolean;
-    /** Whether its last write failed, and no refresh or update has followed. */
-    readonly hasFailed: boolean;
     /** Its inputs as JSON, without secrets. */
     readonly inputs: string;
     /** Its place in the state, where its dependents come after it. */
@@ -119,7 +130,7 @@ export function findHoldings(
         ]);
     const entries = urns.flatMap((urn) => {
         const position = resources.findIndex((each) => each.urn === urn);
-        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement, initErrors } =
+        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement } =
             resources[position] ?? {};
         const peers = resources.filter((each) => each.provider === provider && each.external !== true);
         const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
@@ -128,7 +139,6 @@ export function findHoldings(
             account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
             isRetained: retainOnDelete === true,
             isDeleted: pendingReplacement === true,
-            hasFailed: (initErrors ?? []).length > 0,
             inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
                 SIGNATURE_KEY in Object(value) ? null : value,
             ),

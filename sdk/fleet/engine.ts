@@ -16,9 +16,10 @@ import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
-import { isRefusalEvent, findAccessTables, findWarnings } from "./messages";
+import { isRefusalEvent, findAccessTables, findWarnings, readMark } from "./messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
+import type { Mark } from "../../provider/shared/text/marks";
 import { LIMITS } from "../../provider/shared/input/limits";
 
 export type FleetOperation = "preview" | "up" | "refresh" | "destroy";
@@ -81,6 +82,20 @@ export async function runAccount(
     settings: EngineSettings,
     options: RunAccountOptions,
 ): Promise<AccountAttempt> {
+    const marks: Mark[] = [];
+    const attempt = await runEngine(operation, account, settings, { ...options, refresh: false, marks });
+    // After an update that did not finish, a component refuses the next one unless it has a refresh.
+    if (operation !== "up" || !marks.some(({ needsRefresh }) => needsRefresh !== undefined)) return attempt;
+    return runEngine(operation, account, settings, { ...options, refresh: true, marks });
+}
+
+/** @param options `marks` receives those of the run's messages */
+async function runEngine(
+    operation: FleetOperation,
+    account: ResolvedAccount,
+    settings: EngineSettings,
+    options: RunAccountOptions & { readonly refresh: boolean; readonly marks: Mark[] },
+): Promise<AccountAttempt> {
     let changes: AccountResult["changes"] = {};
     let resourcesDone = 0;
     const refusals: EngineEvent[] = [];
@@ -133,6 +148,8 @@ export async function runAccount(
                 errors.push(describeViolation(event.policyEvent));
             else if (event.policyEvent) warn(describeViolation(event.policyEvent));
             if (isRefusalEvent(event)) refusals.push(event);
+            const mark = readMark(event);
+            if (mark !== undefined) options.marks.push(mark);
             options.onProgress?.(resourcesDone);
         };
         const { signal } = cancellation;
@@ -143,6 +160,7 @@ export async function runAccount(
             configFile,
             policyPacks,
             policyPackConfigs,
+            ...(options.refresh && { refresh: true }),
         } as const;
         // The Automation API's `up` skips the preview, and would be refused only after it has written a managed policy.
         if (operation === "up") {

@@ -1,7 +1,7 @@
 /** Finds the tables of who gains and loses access, and the warnings, among the messages of a Pulumi run. */
 import type { DiagnosticEvent, EngineEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/exported-state";
-import { removeMark, splitMark } from "../../provider/shared/text/marks";
+import { removeMark, splitMark, type Mark } from "../../provider/shared/text/marks";
 import { removeColorCodes } from "./failures";
 
 /** Matches a warning about the setup of the machine that runs Pulumi. It says nothing about the change. */
@@ -32,7 +32,11 @@ export function findWarnings(events: readonly DiagnosticEvent[]): readonly strin
     return [...new Set(warnings)];
 }
 
-export function isRefusalEvent({ diagnosticEvent, policyEvent }: EngineEvent): boolean {
+export function isRefusalEvent(event: EngineEvent): boolean {
+    return event.policyEvent?.enforcementLevel === "mandatory" || readMark(event)?.refused !== undefined;
+}
+
+export function readMark({ diagnosticEvent }: EngineEvent): Mark | undefined {
     const [first = ""] = removeColorCodes(diagnosticEvent?.message ?? "").split("\n");
-    return policyEvent?.enforcementLevel === "mandatory" || splitMark(first).mark?.refused !== undefined;
+    return splitMark(first).mark;
 }

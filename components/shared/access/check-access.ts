@@ -16,7 +16,6 @@ import { report, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "../completion";
 import { findDeployers } from "./deployer";
-import { listFailedChildren, type FailedChild } from "./failed-writes";
 import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
 import { reportGains } from "./gains";
 import type { Grants } from "./grants";
@@ -28,8 +27,6 @@ import type { RecordContent } from "./stored-access";
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
     readonly passed: Promise<{ readonly isConfirmed: boolean; readonly rightsPassed: Promise<unknown> }>;
-    /** Does not wait for the verdict, which may need an identity provider to be deployed first. */
-    readonly failed: Promise<readonly FailedChild[]>;
     /** Also returns the outputs that the component stores for the next check. */
     readonly record: (completion: Completion) => {
         readonly record: pulumi.CustomResource;
@@ -81,8 +78,6 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     for (const promise of [passed, result, lastApplied]) promise.catch(() => undefined);
     return {
         passed,
-        // The check reads the same, and reports what fails.
-        failed: listFailedChildren(context, attempt).catch(() => []),
         record(completion) {
             // Some grants are only declared once an output has resolved.
             const outcome = Promise.all([decided, result, lastApplied, ...completion.after]).then(

@@ -7,7 +7,6 @@ import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
-import { assertWillWrite } from "./failed-writes";
 import { decidesAccess, type Compared, type Grant } from "./grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
@@ -143,9 +142,8 @@ function watchGrant(
         const exemption = findExemption(grant);
         // A constructor may declare a setting before it starts the check.
         const checked = Promise.resolve().then(async () => {
-            const { context, failed } = requireCheck(gate);
+            const { context } = requireCheck(gate);
             if (exemption !== undefined) await assertNotMoved(context, grant, exemption);
-            await assertWillWrite(context, grant, await failed);
         });
         const { props, opts } = child;
         return { props, opts: { ...opts, dependsOn: waitForCheck(checked, opts.dependsOn) } };

@@ -72,6 +72,12 @@ function listIgnoredAliases({
     return aliasUrns.filter((alias) => formerNames.includes(parseUrn(alias).name));
 }
 
+/** Lists the URNs that the component has, or may have had when it was last deployed. */
+export function listOwnUrns({ urn, outputs, aliasUrns }: Identity): readonly string[] {
+    const stored = storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
+    return [urn, stored?.urn ?? urn, ...aliasUrns];
+}
+
 export function hasFormerIdentity(identity: Identity): boolean {
     return listFormerNames(identity).length + listIgnoredAliases(identity).length > 0;
 }

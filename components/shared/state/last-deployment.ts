@@ -13,6 +13,7 @@ import {
     toEngineTypes,
     WITHOUT_STATE,
 } from "../../../provider/engine/engine-names";
+import { isProgressEntry } from "../../../provider/engine/progress";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import type { Guard } from "../guard";
@@ -20,6 +21,7 @@ import { warn } from "../warn";
 import {
     findDeployment,
     hasFormerIdentity,
+    listOwnUrns,
     type DeployedChild,
     type Identity,
     type ReadChildren,
@@ -32,6 +34,8 @@ export interface DeploymentReader {
     readonly readResources: (type: string) => Promise<readonly DeployedResource[]>;
     /** Returns the children that are still called after a former name of the component, or were left behind. */
     readonly readRenamed: () => Promise<readonly DeployedChild[]>;
+    /** Returns the start and end entries of the component's last update. */
+    readonly readProgress: () => Promise<readonly DeployedResource[]>;
 }
 
 /** @param earlyState the state before the component was registered. Without it, the state is only read if needed. */
@@ -42,8 +46,14 @@ export function createDeploymentReader(
     earlyState: Promise<StackState> | undefined,
 ): DeploymentReader {
     const none = Promise.resolve([]);
+    const readNone = () => none;
     if (!canRunProviders())
-        return { readChildren: () => none, readResources: () => none, readRenamed: () => none };
+        return {
+            readChildren: readNone,
+            readResources: readNone,
+            readRenamed: readNone,
+            readProgress: readNone,
+        };
     let state = earlyState;
     const getState = (): Promise<StackState> => (state ??= readStackState());
     let identity: Promise<Identity> | undefined;
@@ -79,7 +89,19 @@ export function createDeploymentReader(
         await readChildren();
         return filterByType(await getState(), type);
     };
-    return { readChildren, readResources, readRenamed };
+    const readProgress = async (): Promise<readonly DeployedResource[]> => {
+        const owners = listOwnUrns(await getIdentity()).map(parseUrn);
+        return (await readResources("shared:Refusal")).filter(
+            (entry) =>
+                isProgressEntry(entry) &&
+                owners.some(
+                    ({ types, name }) =>
+                        entry.types === `${types}$${entry.type}` &&
+                        entry.name.replace(/:[^:]*$/, "") === name,
+                ),
+        );
+    };
+    return { readChildren, readResources, readRenamed, readProgress };
 }
 
 const UNKNOWN_PARENTS = {

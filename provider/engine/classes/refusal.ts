@@ -1,7 +1,8 @@
 /** Defines Refusal, a resource that a component declares to report an error found after construction. */
 import type * as pulumi from "@pulumi/pulumi";
-import { OWNER_LOOKUP_ID } from "../engine-names";
-import type { Holdings } from "../stack-export";
+import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "../engine-names";
+import { PROGRESS_IDS, type ProgressEntry } from "../progress";
+import type { Holdings, RefreshSigns } from "../stack-export";
 import { DynamicResource } from "./dynamic";
 import { getFullStackName } from "./engine";
 
@@ -10,7 +11,7 @@ export interface RefusalArgs {
     message: pulumi.Input<string>;
 }
 
-/** Fails the Pulumi run with a message. Only a lookup reaches the state. */
+/** Fails the Pulumi run with a message. Only lookups and progress entries reach the state. */
 export class Refusal extends DynamicResource {
     constructor(name: string, args: RefusalArgs, opts?: pulumi.CustomResourceOptions) {
         super("shared:Refusal", name, { ...args }, opts);
@@ -25,4 +26,19 @@ export function lookUpHoldings(name: string, urns: string[], parent: pulumi.Reso
     return new Promise(
         (resolve) => void (Reflect.get(read, "holdings") as pulumi.Output<Holdings>).apply(resolve),
     );
+}
+
+export function lookUpRefresh(name: string, parent: pulumi.Resource): Promise<RefreshSigns> {
+    const args = { message: "", lookup: { stack: getFullStackName(), urns: [] }, signs: undefined };
+    const read = new Refusal(name, args, { parent, id: REFRESH_LOOKUP_ID, protect: false });
+    // The cast is safe: the provider's `read` sets this output.
+    return new Promise(
+        (resolve) => void (Reflect.get(read, "signs") as pulumi.Output<RefreshSigns>).apply(resolve),
+    );
+}
+
+/** Stores the entry once it resolves. It is a read, which `--target` cannot skip and no summary counts as a change. */
+export function storeProgress(name: string, entry: Promise<ProgressEntry>, parent: pulumi.Resource): Refusal {
+    const args = { message: "", entry };
+    return new Refusal(name, args, { parent, id: PROGRESS_IDS.stored, protect: false });
 }

@@ -59,10 +59,9 @@ class Operator {
             .then(() => "", String);
         await this.calls.settle();
         assert.deepEqual(this.calls.lockouts.splice(0), [], error);
-        if (error.includes("as if it had succeeded")) {
+        if (error.includes("pulumi up --refresh") && options.refresh !== true) {
             await repairState(this.gate.stack);
-            await this.gate.stack.refresh();
-            return this.tryUp(change, options);
+            return this.tryUp(change, { ...options, refresh: true });
         }
         const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];
         if (printed === undefined || printed === allowLockout || this.calls.hasStruck) return error;

@@ -34,7 +34,7 @@ function watchWrites(proxy: InterceptingProxy, calls: WatchedCalls, api?: VaultA
     });
 }
 
-async function openProxiedVault({ calls, hook, onEnd }: Surroundings) {
+export async function openProxiedVault({ calls, hook, onEnd }: Surroundings) {
     const vault = await openVault(foundOrSkip(hook, await findOpenBao()));
     onEnd(() => vault.close());
     await requireProviders(hook, "vault");

@@ -6,7 +6,6 @@ import { findHoldings } from "../../../../../provider/engine/stack-export";
 import { ACCESS_PROPERTIES } from "../../../../../provider/shared/access/grant-values";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 import { Run } from "../../../../../sdk/testing/run";
-import { simulate, type Stored } from "../../../../support/shared/ordinary/simulate";
 import {
     ADMIN,
     declare,
@@ -90,30 +89,6 @@ describe("a grant that keeps its old outputs", () => {
         await stack.update(declare(kind, after));
         expect(readRecord(stack)?.access).not.toEqual(access);
         expect(await isUnfinished(stack, declare(kind, after))).toBe(false);
-    });
-
-    test("is not written again if a failed update has stored its new values, until a refresh", async () => {
-        const { state: deployed } = await simulate(new Map(), federate(LEAVER));
-        const { state: unfinished } = await simulate(deployed, federate({}, skipping(/:Role$/)));
-        const { state: finished } = await simulate(deployed, federate());
-        const [key = "", role] = [...unfinished].find(([, { name }]) => name === "gate-deploy") ?? [];
-        const retry = async (changes: object, program = federate(), options = {}) =>
-            (
-                await simulate(
-                    new Map([...unfinished, [key, { ...role, ...changes } as Stored]]),
-                    program,
-                    options,
-                )
-            ).refusal;
-        const [initErrors, outputs] = [["denied"], finished.get(key)?.outputs];
-        expect(await retry({ initErrors, outputs })).toMatch(/gate-deploy failed.*assumeRolePolicy as if/);
-        // It may be the preview of `up --refresh`.
-        expect(await retry({ initErrors, outputs }, federate(), { isPreview: true })).toBeUndefined();
-        // The earlier program writes, and so does a provider that has kept the old values. A refresh ends the doubt.
-        expect(await retry({ initErrors, outputs }, federate(LEAVER))).toBeUndefined();
-        expect(await retry({ initErrors })).toBeUndefined();
-        expect(await retry({ outputs })).toBeUndefined();
-        expect(await retry({ initErrors, outputs, inputs: finished.get(key)?.inputs })).toBeUndefined();
     });
 
     test("stops the run before another grant is deleted", async () => {

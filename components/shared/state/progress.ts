@@ -1,0 +1,195 @@
+/**
+ * Stores that an update has begun to write a component's children, and that it has ended. After one that did not end,
+ * the state may differ from the services in any property, so the next is refused until a refresh (docs/adr/0052).
+ */
+import { randomUUID } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import { fetchResource, transformLast } from "../../../provider/engine/classes/internals";
+import { lookUpRefresh, storeProgress } from "../../../provider/engine/classes/refusal";
+import {
+    ANCHOR_TYPE,
+    ATTEMPT_TYPE,
+    identifyChild,
+    mayGoWithoutState,
+} from "../../../provider/engine/engine-names";
+import {
+    formatRefreshCommand,
+    hidesFailedWrite,
+    listUnfinished,
+    trustsState,
+    type ProgressEntry,
+} from "../../../provider/engine/progress";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { announce } from "../../../provider/engine/classes/announce";
+import { valueIfKnown } from "../arguments/plain-values";
+import { waitForCheck } from "../chain";
+import { getRefusalState, type Guard } from "../guard";
+import { resolveInput, type Child } from "../owners/holders";
+import { warn } from "../warn";
+import type { DeployedChild } from "./find-deployment";
+import type { DeploymentReader } from "./last-deployment";
+
+/** A start entry, the children that wait for it, and the end entry. */
+interface Pair {
+    readonly start: pulumi.Resource;
+    readonly end: pulumi.Resource;
+    /** Resolves once the start is stored. */
+    readonly storeStart: () => Promise<unknown>;
+    /** Only the first call has an effect. Without `deletions`, the update counts as unfinished. */
+    readonly storeEnd: (deletions?: readonly string[]) => Promise<unknown>;
+    /** For each child that was handed to the engine: whether it has succeeded. */
+    readonly writes: Promise<boolean>[];
+}
+
+export class Progress {
+    private checked: Promise<void> | undefined;
+    private readonly run = randomUUID();
+    private readonly declared: pulumi.Resource[] = [];
+    private readonly pairs: Pair[] = [];
+    private open: Pair | undefined;
+
+    /** @param onEnd receives each end entry, which a refused `destroy` must spare */
+    constructor(
+        private readonly context: { name: string; parent: pulumi.Resource; guard: Guard },
+        private readonly reader: Pick<DeploymentReader, "readChildren" | "readProgress">,
+        private readonly onEnd: (end: pulumi.Resource) => void,
+    ) {}
+
+    /** Resolves once the state can be trusted. */
+    public check(): Promise<void> {
+        return (this.checked ??= this.context.guard(() => this.assertRefreshed()));
+    }
+
+    /** Call it from the component's last transformation, for everything below the component. */
+    public watch({ resource, type, opts }: pulumi.ResourceTransformationArgs): void {
+        if (opts.id !== undefined || type === ANCHOR_TYPE) return;
+        this.declared.push(resource);
+        // A child of nested components is watched by the innermost.
+        if (!trustsState(type) || !pulumi.CustomResource.isInstance(resource) || watched.has(resource))
+            return;
+        watched.add(resource);
+        const pair = (this.open ??= this.declarePair());
+        transformLast(resource, (child) => {
+            // The dependency also makes `destroy` delete the start after the children, and so after the end.
+            const released = this.release(child, resource, pair);
+            const dependsOn = waitForCheck(released, child.opts.dependsOn, [pair.start]);
+            return { props: child.props, opts: { ...child.opts, dependsOn } };
+        });
+    }
+
+    private async assertRefreshed(): Promise<void> {
+        const { name, parent } = this.context;
+        const [children, entries] = await Promise.all([
+            this.reader.readChildren(),
+            this.reader.readProgress(),
+        ]);
+        const unfinished = listUnfinished(entries, new Set(children.map(identifyChild)));
+        // Releases up to 0.6.0 stored no entries.
+        const isOutdated = entries.length === 0 && children.some(({ type }) => trustsState(type));
+        if ((unfinished.length === 0 && !isOutdated) || mayGoWithoutState()) return;
+        // Only an export has the ids and the errors, and what `up --refresh` has just read.
+        const { refreshed, failed } = await lookUpRefresh(`${name}:refresh`, parent);
+        const needsRefresh =
+            unfinished.some(({ urn }) => !refreshed.includes(urn)) ||
+            children.some(({ urn, type }) => hidesFailedWrite(type) && failed.includes(urn)) ||
+            (isOutdated && isAheadOfRecord(children));
+        if (!needsRefresh) return;
+        const problem = `The last update of "${name}" did not finish, so the state may not show what it has written.`;
+        const stack = `${pulumi.getOrganization()}/${pulumi.getStack()}`.replace(/^organization\//, "");
+        const remedy = `Run \`${formatRefreshCommand(stack)}\`.`;
+        // A preview does not store its refresh, so it cannot tell whether the update will have one.
+        if (pulumi.runtime.isDryRun()) {
+            warn(`${problem} An update without a refresh is refused. ${remedy}`, parent);
+            return;
+        }
+        // A state without entries gets one, by which the next update recognises the refresh.
+        await this.pairs[0]?.storeStart();
+        announce({ needsRefresh: 1 });
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: `${problem} This update has not changed it.`,
+            remedy,
+        });
+    }
+
+    /** Resolves once the child may be written. It waits for all else first, so that a refusal knows what is under way. */
+    private async release({ props, opts }: Child, child: pulumi.Resource, pair: Pair): Promise<void> {
+        await this.check();
+        if (pulumi.runtime.isDryRun()) return;
+        const [, dependsOn] = await Promise.all([props, opts.dependsOn].map(resolveInput));
+        const earlier = [dependsOn, opts.parent, opts.provider].flat(Infinity);
+        await resolveInput(earlier.map((each) => (pulumi.Resource.isInstance(each) ? each.urn : undefined)));
+        const refusal = getRefusalState();
+        // The run is about to fail.
+        if (refusal.isRefused) return new Promise(() => undefined);
+        if (pair.writes.length === 0) refusal.cleanups.push(() => endPair(pair, []));
+        pair.writes.push(hasSucceeded(child));
+        await pair.storeStart();
+    }
+
+    private declarePair(): Pair {
+        const { name, parent } = this.context;
+        const number = this.pairs.length + 1;
+        const declare = (kind: ProgressEntry["kind"]) => {
+            let store: (entry: ProgressEntry) => void;
+            const entry = new Promise<ProgressEntry>((resolve) => (store = resolve));
+            const resource = storeProgress(`${name}:${kind}-${number}`, entry, parent);
+            const write = (run: string, deletions: readonly string[] = []) => {
+                store({ kind, run, pair: number, deletions: [...deletions] });
+                return resolveInput(resource.urn);
+            };
+            return { resource, write };
+        };
+        const [start, end] = [declare("start"), declare("end")];
+        const pair: Pair = {
+            start: start.resource,
+            end: end.resource,
+            storeStart: () => start.write(this.run),
+            storeEnd: (deletions) => end.write(deletions === undefined ? "" : this.run, deletions),
+            writes: [],
+        };
+        this.pairs.push(pair);
+        this.onEnd(pair.end);
+        // A saved plan needs the same entries and dependencies in a preview, which stores nothing.
+        if (pulumi.runtime.isDryRun()) void pair.storeStart();
+        this.waitForChildren(pair).catch(() => Promise.all([pair.storeStart(), pair.storeEnd()]));
+        return pair;
+    }
+
+    private async waitForChildren(pair: Pair): Promise<void> {
+        await this.check();
+        const deployed = await this.reader.readChildren();
+        let urns: readonly (string | undefined)[] = [];
+        // More children may be declared as outputs resolve.
+        while (urns.length < this.declared.length)
+            urns = await Promise.all(this.declared.map(({ urn }) => valueIfKnown(urn)));
+        this.open = undefined;
+        const declared = new Set(urns);
+        const deletions = deployed.filter(({ urn, type }) => trustsState(type) && !declared.has(urn));
+        await endPair(pair, deletions.map(identifyChild));
+    }
+}
+
+const watched = new WeakSet<pulumi.Resource>();
+
+async function endPair(pair: Pair, deletions: readonly string[]): Promise<void> {
+    const results = await Promise.all(pair.writes);
+    await pair.storeEnd(results.includes(false) ? undefined : deletions);
+}
+
+/** With `--continue-on-error`, the engine answers for a child that has failed, but does not know it afterwards. */
+function hasSucceeded(child: pulumi.Resource): Promise<boolean> {
+    return valueIfKnown(child.urn)
+        .then((urn = "") => fetchResource(urn))
+        .then(
+            () => true,
+            () => false,
+        );
+}
+
+/** A gate's attempt is the only sign that a killed update of release 0.6.0 leaves for certain. */
+function isAheadOfRecord(children: readonly DeployedChild[]): boolean {
+    const attempt = children.find(({ type, suffix }) => type === ATTEMPT_TYPE && suffix === "attempt");
+    const record = children.find(({ type, suffix }) => type.endsWith(":AccessRecord") && suffix === "access");
+    return (attempt?.outputs.number ?? 0) !== (record?.outputs.attempt ?? 0);
+}
