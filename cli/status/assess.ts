@@ -8,6 +8,7 @@ import { reportGate } from "./gates";
 import { groupBy, sortBy } from "../../provider/shared/group-by";
 import { listOtherAccess } from "./other-access";
 import { readPrintableAccess } from "./printable-access";
+import { chooseRecoveries } from "./recoveries";
 import { findWorstState, type Finding, type Period, type StackReport } from "./report";
 import { addUnsettled, findUnsettledGates, reportUnsettled } from "./unsettled";
 
@@ -20,7 +21,10 @@ export function assessStack(
     liveFindings: readonly Finding[] = [],
 ): StackReport {
     const details = sortDetails(unsorted);
-    const components = sortBy(readPrintableAccess(details, period.now), ({ name, id }) => [name, id]);
+    const components = chooseRecoveries(
+        sortBy(readPrintableAccess(details, period.now), ({ name, id }) => [name, id]),
+        period.now,
+    );
     const unsettled = findUnsettledGates(details);
     const owners = addUnsettled(closeExpiredServers(components, period.now), unsettled);
     const byParent = groupBy(details.state.resources, ({ parent }) => parent);

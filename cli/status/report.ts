@@ -70,9 +70,9 @@ export interface Finding {
     readonly at?: string | undefined;
     /** All differences that `--live` found, if `text` has only the first few. */
     readonly differences?: readonly string[] | undefined;
-    /** What the program does not declare, but teams may add on purpose. It does not affect `state`. */
+    /** What others own beside the stack's objects, and additions that only take access away. It does not affect `state`. */
     readonly additions?: readonly string[] | undefined;
-    /** The parts that were left out, each with the right that it needs. They do not affect `state`. */
+    /** The parts that were left out, each with the reason. They do not affect `state`. */
     readonly unchecked?: readonly string[] | undefined;
     /** The accessors that Vault lists, by the AppRole's path. No report has them. */
     readonly secretIds?: Readonly<Record<string, readonly string[]>>;

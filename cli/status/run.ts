@@ -21,7 +21,7 @@ export async function runStatus(flags: StackStatusFlags): Promise<void> {
         outscale: profile === undefined ? {} : { profile },
     };
     const liveFindings = isLive
-        ? await (await import("./live-findings.js")).listLiveFindings(details, liveOptions)
+        ? await (await import("./live/findings.js")).listLiveFindings(details, liveOptions)
         : [];
     const report = assessStack(details, period, liveFindings);
     printReports([report], flags, { json: report, formatText: () => formatReport(report, flags) });

@@ -76,7 +76,7 @@ function formatUrgentSections(report: StackReport, details: boolean): readonly L
             formatDue(({ kind, isExpired }) => kind === "current" && !isExpired),
         ),
         withHeading("Unknown:", formatFindings(report, "unknown")),
-        withHeading("Added outside the program:", formatLists(report, "additions")),
+        withHeading("Beside the program, and no fault:", formatLists(report, "additions")),
         withHeading("Not checked:", formatLists(report, "unchecked")),
     ];
 }

@@ -11,9 +11,8 @@ import {
 } from "../../../provider/shared/https/aws-client";
 import { memoize } from "../../../provider/shared/memo";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
-import { listFederationProbes } from "./aws/federation";
+import { listAwsProbes } from "./aws/resources";
 import { listSecurityGroupProbes } from "./aws/security-groups";
-import { listSshPolicyProbes } from "./aws/ssh-policies";
 import { listWorkerProbes } from "./aws/workers";
 import { listQuorumProbes } from "./cloudhsm";
 import { restoreDeclared } from "./declared";
@@ -42,15 +41,15 @@ const REFRESHED =
 /** Every gate needs a probe. Each function runs once, on the whole stack. */
 const PROBE_SOURCES = {
     AccountMfa: [listOutscaleProbes],
-    FederatedCredentials: [listFederationProbes],
+    FederatedCredentials: [listAwsProbes],
     HsmCluster: [listSecurityGroupProbes],
-    VaultCluster: [listSecurityGroupProbes],
+    VaultCluster: [listAwsProbes, listSecurityGroupProbes],
     "vault:VaultInitialization": [listClusterProbes],
     VaultAccess: [listRoleProbes],
     VaultPki: [listRoleProbes],
-    VaultBackup: [listSnapshotProbes],
-    SshCertificates: [listRoleProbes, listSshPolicyProbes, listWorkerProbes],
-    SshKeyRotation: [listSshPolicyProbes, listWorkerProbes],
+    VaultBackup: [listAwsProbes, listSnapshotProbes],
+    SshCertificates: [listRoleProbes, listAwsProbes, listWorkerProbes],
+    SshKeyRotation: [listAwsProbes, listWorkerProbes],
     "cloudhsm:QuorumPolicy": [listQuorumProbes],
 } satisfies Record<GateKey | "VaultBackup", unknown>;
 

@@ -8,7 +8,8 @@ import { readClusterState } from "../../../provider/cloudhsm/session";
 import type { ExportedResource } from "../../../provider/engine/exported-state";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { filterByType, parseOutputs } from "./deployed";
-import { otherTargetError, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "./probe";
+import { changed, judgeObservations } from "./drift";
+import { otherTargetError, type Probe, type ProbeContext, type Verdict } from "./probe";
 
 const stateSchema = z.object({
     ...approvalPolicySchema.shape,
@@ -60,10 +61,10 @@ async function checkQuorum(resource: ExportedResource, { timeoutMs }: ProbeConte
                     `The number of approvals for the service ${service} is ${live.values[service] ?? 1} instead of ${count}.`,
             ),
         ];
-        return toDriftVerdict(
-            differences,
+        const undo = "Run `pulumi up --refresh`, and follow the steps in the policy's output `pending`.";
+        return judgeObservations(
+            differences.map((text) => changed(text, undo)),
             "The approvers and the numbers of approvals are as in the policy. HSMs do not show which keys are registered.",
-            "Run `pulumi up --refresh`, and follow the steps in the policy's output `pending`.",
         );
     } finally {
         await session.close();

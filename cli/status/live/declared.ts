@@ -9,7 +9,8 @@ import { declaredGrantSchema } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
-import { toDriftVerdict, type Answer } from "./probe";
+import { changed, judgeObservations } from "./drift";
+import type { Answer } from "./probe";
 
 const grantsSchema = z.string().transform(tryParseJson).pipe(z.array(declaredGrantSchema));
 
@@ -53,8 +54,8 @@ export function restoreDeclared(resources: readonly ExportedResource[]): Declare
             const lost = grants
                 .filter(({ type, id }) => !byId.has(`${type} ${id}`))
                 // An id may repeat a secret argument.
-                .map(({ name }) => `The last update declared ${name}, but the state has lost it.`);
-            return lost.length === 0 ? [] : [{ component, topic: "drift", ...toDriftVerdict(lost, "") }];
+                .map(({ name }) => changed(`The last update declared ${name}, but the state has lost it.`));
+            return lost.length === 0 ? [] : [{ component, topic: "drift", ...judgeObservations(lost, "") }];
         },
     );
     return {

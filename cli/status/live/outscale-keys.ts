@@ -14,7 +14,8 @@ import { isSameInstant } from "../../../provider/outscale/dates";
 import { accountRecordSchema, ownedKeySchema } from "../../../provider/outscale/policy/account-record";
 import { groupBy } from "../../../provider/shared/group-by";
 import { parseAll } from "./deployed";
-import { REFRESH_REMEDY, toDriftVerdict, type Verdict } from "./probe";
+import { changed, judgeObservations, type Observation, type Observations } from "./drift";
+import type { Verdict } from "./probe";
 
 const keySchema = ownedKeySchema.omit({ tag: true }).extend({
     since: z.string(),
@@ -50,27 +51,19 @@ export async function compareKeys(
     assertAccount: () => Promise<void>,
 ): Promise<Verdict> {
     const pairs: (readonly [DeclaredKey, OwnedKey | undefined])[] = [];
-    const unchecked: string[] = [];
+    const unchecked: Observation[] = [];
     for (const group of groupBy(declared, ({ userName = "" }) => userName).values()) {
         const { keys, gap } = await readKeys(api, group);
         for (const key of group) {
             const live = keys.find(({ accessKeyId }) => accessKeyId === key.accessKeyId);
             if (live === undefined && gap !== undefined)
-                unchecked.push(`the access key ${key.accessKeyId}: ${gap}`);
+                unchecked.push({ kind: "unchecked", text: `the access key ${key.accessKeyId}: ${gap}` });
             else pairs.push([key, live]);
         }
     }
     if (pairs.length > 0 && pairs.every(([, live]) => live === undefined)) await assertAccount();
     const differences = pairs.flatMap(([key, live]) => compareKey(key, live));
-    const seen =
-        unchecked.length === 0
-            ? "The declared access keys are as deployed."
-            : `Of ${declared.length} access keys, ${unchecked.length} could not be compared.`;
-    const remedy = [
-        ...REFRESH_REMEDY,
-        "That update reactivates a key that was ended by hand, unless you remove it from the program. For an earlier key, or one in `expire`, set its date again in OUTSCALE.",
-    ];
-    return { ...toDriftVerdict(differences, seen, remedy), ...(unchecked.length > 0 && { unchecked }) };
+    return judgeObservations([...differences, ...unchecked], "The declared access keys are as deployed.");
 }
 
 /** Reads the keys of one user. `gap` says why some may be missing. */
@@ -94,11 +87,19 @@ async function readKeys(
     }
 }
 
-function compareKey(key: DeclaredKey, live: OwnedKey | undefined): readonly string[] {
-    const subject = `The access key ${key.accessKeyId}`;
-    if (live === undefined) return key.mayEndSooner ? [] : [`${subject} was deleted.`];
-    const isInOrder = key.mayEndSooner
-        ? findRevivals(key, live).length === 0
-        : key.state === live.state && isSameInstant(key.expirationDate, live.expirationDate);
-    return isInOrder ? [] : [`${subject} is ${describeSettings(live)}; declared: ${describeSettings(key)}.`];
+function compareKey(key: DeclaredKey, live: OwnedKey | undefined): Observations {
+    const { accessKeyId, userName, expirationDate = "", mayEndSooner } = key;
+    const subject = `The access key ${accessKeyId}`;
+    if (live === undefined) return mayEndSooner ? [] : [changed(`${subject} was deleted.`)];
+    const text = `${subject} is ${describeSettings(live)}; declared: ${describeSettings(key)}.`;
+    if (!mayEndSooner) {
+        const isSame = key.state === live.state && isSameInstant(key.expirationDate, live.expirationDate);
+        const undo =
+            "`pulumi up --refresh` restores a key, and so reactivates one that was ended by hand, unless you remove it from the program.";
+        return isSame ? [] : [changed(text, undo)];
+    }
+    // No update sets the date of an earlier key, or of one in `expire`, a second time.
+    const user = userName === undefined ? "" : ` --UserName ${userName}`;
+    const command = `octl iaas api UpdateAccessKey --AccessKeyId ${accessKeyId} --State ${live.state} --ExpirationDate ${expirationDate}${user}`;
+    return findRevivals(key, live).length === 0 ? [] : [changed(text, `Run \`${command}\`.`)];
 }

@@ -13,8 +13,8 @@ import { readState } from "../../outscale/explain/read-state";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType, parseAll } from "./deployed";
 import { compareKeys, listDeclaredKeys } from "./outscale-keys";
-import { describeSetChange, otherTargetError, REFRESH_REMEDY, toDriftVerdict } from "./probe";
-import type { Probe, ProbeContext, Verdict } from "./probe";
+import { changed, describeSetChange, judgeObservations, type Observation } from "./drift";
+import { otherTargetError, type Probe, type ProbeContext, type Verdict } from "./probe";
 
 const knownRulesSchema = z.object({ knownRules: z.array(z.string()).default([]) });
 const proofSchema = z.object({
@@ -120,8 +120,13 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
     ]);
     const otherRules = liveRules.filter(({ ApiAccessRuleId }) => !knownIds.has(ApiAccessRuleId));
     // Without a plan, the stack does not claim to have all rules of the account.
-    const undeclared =
-        parseAll(resources, "outscale:ApiAccessPlan", z.object({})).length > 0 ? otherRules : [];
+    const hasPlan = filterByType(resources, "outscale:ApiAccessPlan").length > 0;
+    const describeOther = (rule: ApiRule): Observation => {
+        const text = `The rule ${rule.ApiAccessRuleId} (${listCriteria(rule).join(", ")}) is not in the program.`;
+        const undo = `Run \`octl iaas api DeleteApiAccessRule --ApiAccessRuleId ${rule.ApiAccessRuleId}\`, or add the rule to \`knownRules\`.`;
+        const usesOwnCa = cas.some(({ CaId }) => rule.CaIds.includes(CaId));
+        return hasPlan || usesOwnCa ? { kind: "added", text, undo } : { kind: "beside", text };
+    };
     const differences = [
         ...rules.flatMap((rule) => compareRule(rule, liveRules)),
         ...proven
@@ -129,10 +134,6 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
             .filter(({ ruleId, isKept }) => ruleId !== undefined && isKept !== true && !knownIds.has(ruleId))
             .filter(({ ruleId }) => !liveRules.some(({ ApiAccessRuleId }) => ApiAccessRuleId === ruleId))
             .map(({ name, ruleId = "" }) => `The rule ${ruleId} ("${name}") was deleted.`),
-        ...undeclared.map(
-            (rule) =>
-                `The rule ${rule.ApiAccessRuleId} (${listCriteria(rule).join(", ")}) is not in the program.`,
-        ),
         ...cas
             .filter(({ CaId }) => !liveCas.some((live) => live.CaId === CaId))
             .map(({ CaId }) => `The CA ${CaId} was deleted.`),
@@ -144,17 +145,10 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
             ? []
             : ["The maximum lifetime of access keys was changed."]),
     ];
-    const remedies = [
-        ...(differences.length > undeclared.length ? REFRESH_REMEDY : []),
-        ...(undeclared.length > 0 ? ["Delete a rule that you do not want, or add it to `knownRules`."] : []),
-    ];
-    const note = otherRules.length === 0 ? "" : ` The account has ${otherRules.length} more.`;
-    return {
-        ...toDriftVerdict(differences, `The access rules are as deployed.${note}`, remedies),
-        ...(proven.includes(undefined) && {
-            unchecked: ["rules that a refresh found deleted: their list is encrypted"],
-        }),
-    };
+    const seen = [...differences.map((text) => changed(text)), ...otherRules.map(describeOther)];
+    if (proven.includes(undefined))
+        seen.push({ kind: "unchecked", text: "rules that a refresh found deleted: their list is encrypted" });
+    return judgeObservations(seen, "The access rules are as deployed.");
 }
 
 /** Recognises the account by its id, or else by a rule or CA of the stack: old states and some keys lack the id. */

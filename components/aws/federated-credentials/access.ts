@@ -1,4 +1,5 @@
 /** Describes who can sign in through FederatedCredentials, and what expires there (docs/adr/0043). */
+import { AWS_SIGN_IN_RECOVERY } from "../../../provider/shared/access/stored/record";
 import { isDeepStrictEqual } from "node:util";
 import { describeCondition, SHORT_KEY_LENGTH, toAnyOf } from "../../../provider/shared/access/alternatives";
 import { UNKNOWN, type Unknown } from "../../../provider/engine/resource";
@@ -91,9 +92,7 @@ export function describeGate(
         fix: isOidc
             ? "add the new subject, client ID or role beside the old one, deploy, and sign in with it before you remove the old one. For a new issuer, add a second FederatedCredentials with other role names."
             : `check that ${nameArgument("saml.metadata")} is from the right identity provider. Keep an old signing key in ${nameArgument("saml.formerMetadata")}, and a role's old name in ${nameArgument("formerNames")}, until the new one works. For a new provider, add a second FederatedCredentials with other role names.`,
-        briefRecovery: "Deploy the last good program as a break-glass identity or root.",
-        recovery:
-            "Sign in without the identity provider, as a break-glass identity or the account's root user, and deploy the last program that worked.",
+        ...AWS_SIGN_IN_RECOVERY,
     };
 }
 

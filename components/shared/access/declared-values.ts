@@ -2,11 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import {
+    CA_DIGEST,
     COMPARED_PROPERTIES,
+    computeCaDigest,
     POLICY_DOCUMENT,
     type DeclaredGrant,
 } from "../../../provider/shared/access/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { StackPolicy } from "../state/stack-policies";
 import type { Compared } from "./grants";
@@ -58,7 +61,12 @@ async function readValues(
         const value: unknown = Reflect.get(unapplied.includes(key) ? props : resource, key);
         return { key, ...(await resolvePlanned(value)) };
     });
-    const properties = (await Promise.all(resolved)).filter(({ all }) => !hasUnknown(all));
+    const properties: Values["properties"][number][] = (await Promise.all(resolved)).filter(
+        ({ all }) => !hasUnknown(all),
+    );
+    const { all: config } = await resolvePlanned<unknown>(props.dataJson);
+    if (typeof config === "string")
+        properties.push({ key: CA_DIGEST, all: computeCaDigest(tryParseJson(config)), hasSecrets: false });
     const arn: unknown = Reflect.get(resource, "policyArn") ?? Reflect.get(resource, "permissionsBoundary");
     const attached: unknown = (await resolvePlanned(arn)).all;
     const policy = policies.find((each) => typeof attached === "string" && each.arn === attached);

@@ -28,17 +28,12 @@ import {
     type PlannedRole,
     type PlannedSettings,
 } from "./planned";
+import { VAULT_SIGN_IN_RECOVERY } from "../../../provider/shared/access/stored/record";
 import { parseSigningKeys } from "./public-keys";
 import { type AccessSettings, type PeopleSettings, listScopes, normalizePolicies } from "./settings";
 
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
-
-const RECOVERY = {
-    briefRecovery: "Deploy the last arguments with an administrator's certificate.",
-    recovery:
-        "The certificates of VaultInitialization's administrators still work: restore the arguments, and run `pulumi up` with one of them.",
-};
 
 /** @param namespace the Vault provider's namespace, "" for the root */
 export function describeGates(
@@ -117,7 +112,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
             "who is in the groups, which claims the identity provider sends, or whether the client's secret is right",
         ],
         fix: `add the new group, policy or value of ${quoteArgument("mfa")}, deploy, sign in with it, and then remove the old one. Try another issuer or client, fewer scopes, or a first ${quoteArgument("mfa")}, in a second VaultAccess with its own ${quoteArgument("oidc.mount")}`,
-        ...RECOVERY,
+        ...VAULT_SIGN_IN_RECOVERY,
     };
 }
 
@@ -137,7 +132,7 @@ function describeWorkloads(name: string, clusters: readonly PlannedCluster[], na
         ]),
         unchecked: ["who may use the service accounts, or which address Vault sees behind a proxy"],
         fix: "add the new cluster, role, key, policy or range, deploy, and remove the old one once the workloads have moved",
-        ...RECOVERY,
+        ...VAULT_SIGN_IN_RECOVERY,
     };
 }
 

@@ -7,6 +7,7 @@ import type * as LoadBalancing from "@aws-sdk/client-elastic-load-balancing-v2";
 import type * as Kms from "@aws-sdk/client-kms";
 import type * as SecretsManager from "@aws-sdk/client-secrets-manager";
 import type * as Lambda from "@aws-sdk/client-lambda";
+import type * as S3 from "@aws-sdk/client-s3";
 import pLimit from "p-limit";
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
@@ -29,6 +30,7 @@ interface Sdks {
     kms: typeof Kms;
     secretsmanager: typeof SecretsManager;
     lambda: typeof Lambda;
+    s3: typeof S3;
 }
 type Service = keyof Sdks;
 type Sdk<S extends Service> = Sdks[S];
@@ -50,6 +52,7 @@ const SERVICES: Record<Service, { client: string; isXml: boolean; load: () => Pr
     },
     kms: { client: "KMSClient", isXml: false, load: () => import("@aws-sdk/client-kms") },
     lambda: { client: "LambdaClient", isXml: false, load: () => import("@aws-sdk/client-lambda") },
+    s3: { client: "S3Client", isXml: false, load: () => import("@aws-sdk/client-s3") },
     secretsmanager: {
         client: "SecretsManagerClient",
         isXml: false,
@@ -94,7 +97,7 @@ export const AWS_TIMEOUTS = { connectionTimeout: 5_000, requestTimeout: 20_000, 
 /** For each service. The SDK slows down only the calls that start after the first one was throttled. */
 const MAX_CONCURRENT_CALLS = 8;
 /** Not a bare "NotFound", which the SDK makes up for any server's 404. */
-const NOT_FOUND_CODE = /^NoSuchEntity|.NotFound$|NotFoundException$/;
+const NOT_FOUND_CODE = /^NoSuch(Entity|Bucket)|.NotFound$|NotFoundException$/;
 
 /** An error for which a server has answered. The SDK gives a `$fault` to those that it could read. */
 const answeredSchema = z.object({

@@ -1,4 +1,5 @@
 /** Implements the AccessRecord resource, which stores who gets in at a component's gates. It creates nothing. */
+import { createHash } from "node:crypto";
 import { z } from "zod";
 import { storeInputs } from "../stored-inputs";
 import { HINTS_INPUT } from "../../engine/engine-names";
@@ -22,18 +23,33 @@ const accessRecordSchema = z.object({
 });
 type AccessRecordState = z.output<typeof accessRecordSchema>;
 
-/** How long the tokens and certificates of a role in Vault last, and which names the latter may have. */
-export const ROLE_LIMITS = `tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod secretIdTtl
-    maxTtl allowAnyName allowSubdomains allowedDomains`.split(/\s+/);
+/** The properties of a role in Vault that decide who can use it, what they get, and for how long. */
+export const ROLE_PROPERTIES = `tokenPolicies tokenNoDefaultPolicy tokenBoundCidrs tokenType
+    tokenTtl tokenMaxTtl tokenExplicitMaxTtl tokenPeriod bindSecretId secretIdBoundCidrs secretIdTtl
+    roleType userClaim groupsClaim boundAudiences boundClaims boundClaimsType boundSubject allowedRedirectUris
+    clockSkewLeeway expirationLeeway notBeforeLeeway
+    maxTtl notAfter allowedDomains allowedDomainsTemplate allowAnyName allowSubdomains allowBareDomains
+    allowGlobDomains allowWildcardCertificates allowLocalhost allowIpSans allowedUriSans allowedOtherSans
+    enforceHostnames serverFlag clientFlag codeSigningFlag emailProtectionFlag keyUsages extKeyUsages noStore
+    allowedUsers allowedUsersTemplate allowEmptyPrincipals defaultUser allowUserCertificates allowHostCertificates
+    allowedExtensions defaultExtensions allowedCriticalOptions defaultCriticalOptions`.split(/\s+/);
 
 /** The outputs that `status --live` compares with a service. */
-export const COMPARED_PROPERTIES =
-    `clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary maxSessionDuration policy
-    ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId
-    name policies metadata groupsClaim boundAudiences boundClaims boundSubject allowedRedirectUris
-    roleId bindSecretId tokenPolicies tokenBoundCidrs secretIdBoundCidrs allowedUsers`
-        .split(/\s+/)
-        .concat(ROLE_LIMITS);
+export const COMPARED_PROPERTIES = `clientIdLists thumbprintLists samlMetadataDocument
+    assumeRolePolicy permissionsBoundary maxSessionDuration managedPolicyArns inlinePolicies policy
+    ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId name policies metadata roleId`
+    .split(/\s+/)
+    .concat(ROLE_PROPERTIES);
+
+/** The value of an auth method's configuration that stands for its CAs. The configuration itself is a secret. */
+export const CA_DIGEST = "caDigest";
+
+export function computeCaDigest(config: unknown): string {
+    const pem: unknown = Reflect.get(Object(config), "oidc_discovery_ca_pem");
+    return createHash("sha256")
+        .update(typeof pem === "string" ? pem.trim() : "")
+        .digest("hex");
+}
 
 /** The value of an attachment or a role that has the document of its policy or boundary, if the stack declares that. */
 export const POLICY_DOCUMENT = "policyDocument";

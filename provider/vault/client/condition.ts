@@ -64,17 +64,21 @@ export function describeCondition(
     return { problem: `The node at ${address} ${problem}`, remedy };
 }
 
-/** Builds the error for an operation that cannot start because the node is in this condition. */
+/**
+ * Builds the error for an operation that cannot start because the node is in this condition.
+ * @param recovery the way back in, for a cluster without recovery shares
+ */
 export function conditionError(
     condition: Exclude<Condition, HealthyCondition>,
     address: string,
+    recovery?: string,
 ): PortcullisError {
     const { problem, remedy } = describeCondition(condition, address);
     return new PortcullisError({
         code: condition === "shut" ? "Lockout" : "ServiceError",
         property: "address",
         problem: `${problem} Nothing was changed.`,
-        remedy,
+        remedy: (condition === "shut" ? recovery : undefined) ?? remedy,
     });
 }
 

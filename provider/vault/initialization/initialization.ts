@@ -21,7 +21,7 @@ import { readHealth, readSealStatus } from "../client/node-status";
 import type { NodeObservation } from "../client/condition";
 import { detectDrift } from "./configure";
 import type { VaultAccess } from "../client/connect";
-import { withDevelopmentIdentity } from "./development";
+import { DEVELOPMENT_RECOVERY, withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
 import { assertAutoUnseal, initialiseCluster, isUninitialised } from "./init-call";
 import { waitForRouting, waitForSealStatus } from "./routing";
@@ -224,11 +224,12 @@ async function updateConfiguration(
             if (session !== undefined) await signOut(session);
             return await finishInitialization({ ...sharedOptions, server, admin, progress });
         }
-        if (!isHealthy(condition)) throw conditionError(condition, inputs.address);
+        const recovery = inputs.development && DEVELOPMENT_RECOVERY;
+        if (!isHealthy(condition)) throw conditionError(condition, inputs.address, recovery);
         if (session === undefined) {
             // This call throws a clearer error if the certificate is missing or matches no administrator.
             requireAdmin();
-            throw conditionError("shut", inputs.address);
+            throw conditionError("shut", inputs.address, recovery);
         }
         const isHandover = isHandoverConfirmed(state, inputs, now());
         await updateCluster({ ...sharedOptions, session, currentAdmin, isHandover, now: now() });

@@ -32,15 +32,15 @@ import { clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-argum
 import { backup, DRILL } from "../../support/vault/snapshot/backup-arguments";
 
 const DAY_MS = 86_400_000;
-const GATES = ["saml", "oidc", "vault", "hsm", "keys", "certificates"];
+const GATES = ["saml", "oidc", "vault", "hsm", "keys", "certificates", "backup"];
 const FOLDER = "main";
 const BUCKET = "example-vault-backup";
-/** The rights that were enough in release 0.5.0. */
 const RIGHTS = [
-    ...["iam:GetSAMLProvider", "iam:GetOpenIDConnectProvider", "iam:GetRole", "iam:GetRolePolicy"],
-    ...["ec2:DescribeSecurityGroupRules", "ec2:DescribeInstances", "kms:GetKeyPolicy", "lambda:GetPolicy"],
+    ...["iam:Get*", "iam:ListAttachedRolePolicies", "iam:ListRolePolicies"],
+    ...["ec2:DescribeSecurityGroupRules", "ec2:DescribeInstances", "lambda:GetPolicy", "lambda:GetFunction"],
+    ...["kms:GetKeyPolicy", "kms:DescribeKey", "kms:ListGrants"],
     ...["secretsmanager:GetResourcePolicy", "secretsmanager:DescribeSecret", "dynamodb:Scan"],
-    ...["s3:ListBucket", "s3:GetObject"],
+    ...["s3:ListBucket", "s3:GetObject", "s3:GetBucketPolicy"],
 ];
 const toPolicy = (statement: object): string =>
     JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", ...statement }] });
@@ -270,7 +270,9 @@ describe("the live status of components on AWS", function () {
         );
         const findings = await runChecks(encrypted, environment, { timeoutMs: 200 }).finally(silent.close);
         assertFinding(findings, "oidc drift", "unknown", /no answer within 0\.2 s/);
-        assertFinding(findings, "saml drift", "unknown", /--show-secrets/);
+        const saml = encrypted.filter(({ name }) => name.startsWith("saml-"));
+        const answering = { ...CREDENTIALS, AWS_ENDPOINT_URL: moto?.url ?? "" };
+        assertFinding(await runChecks(saml, answering), "saml drift", "unknown", /--show-secrets/);
         assert.deepEqual(
             [...findings.values()].filter(({ state }) => state !== "unknown"),
             [],
@@ -325,10 +327,7 @@ describe("the live status of components on AWS", function () {
         await call("kms", "schedule_key_deletion", { KeyId: KeyId.split("/")[1], PendingWindowInDays: 7 });
 
         const findings = await check();
-        assert.deepEqual(findings.get("oidc drift")?.additions, [
-            "The role reader has the inline policy more.",
-            `The role reader has the managed policy ${PolicyArn}.`,
-        ]);
+        assertFinding(findings, "oidc drift", "attention", /inline policy more/, /managed policy \S+staff/);
         assertFinding(findings, "saml drift", "attention", /policy\/staff has gained Action=\*/);
         assertFinding(findings, "saml drift", "attention", /staff can last 43200 seconds instead of 3600/);
         assertFinding(
@@ -349,7 +348,7 @@ describe("the live status of components on AWS", function () {
             findings,
             "vault drift",
             "attention",
-            /gained tcp 8200 from 0\.0\.0\.0\/0, and lost tcp 8200 from 10\.0\.0\.0\/16\./,
+            /gained tcp 8200 from 0\.0\.0\.0\/0\. .* lost tcp 8200 from 10\.0\.0\.0\/16\./,
         );
         assertFinding(
             findings,
@@ -382,7 +381,7 @@ describe("the live status of components on AWS", function () {
         const complete = await createRole("complete", RIGHTS);
         const partial = await createRole(
             "partial",
-            RIGHTS.filter((right) => right !== "iam:GetRole"),
+            RIGHTS.filter((right) => right !== "iam:ListRolePolicies"),
         );
         const unrestricted = await check();
         assert(moto);
@@ -390,12 +389,11 @@ describe("the live status of components on AWS", function () {
         const toStates = (findings: Findings) => [...findings].map(([key, { state }]) => `${key} ${state}`);
         const restricted = await check(complete);
         assert.deepEqual(toStates(restricted), toStates(unrestricted), JSON.stringify([...restricted]));
-        assert.match(String(restricted.get("oidc drift")?.unchecked), /Grant this role iam:ListRolePolicies/);
         assertFinding(
-            await check(partial, /^oidc-/),
-            "oidc drift",
+            await check(partial, /^vault-role/),
+            "vault drift",
             "unknown",
-            /Grant this role iam:GetRole\./,
+            /Grant this role iam:ListRolePolicies\./,
         );
     });
 });

@@ -51,7 +51,10 @@ describe("the live status of Vault", function () {
             await check(),
             "main drift",
             "attention",
-            /^The role administrator-team differs in allowed_common_names and token_bound_cidrs\. The role node was deleted\. The role back-door grants administrator access, but is not in the program\. To undo/,
+            /administrator-team differs in allowed_common_names\. .* differs in token_bound_cidrs\./,
+            /The role node was deleted/,
+            /back-door, with the policies \[portcullis-administrator\], is not in the program/,
+            /`bao delete auth\/cert\/certs\/back-door`\. Run `bao write auth\/cert\/certs\/administrator-team token_bound_cidrs=`/,
         );
 
         await sealVault(server.url, token);

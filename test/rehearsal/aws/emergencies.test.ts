@@ -141,7 +141,10 @@ describe("sign-in to AWS on a bad day", function () {
         const printed = await workstation.run(`pulumi up --refresh --skip-preview\n${CHECK_LIVE}`);
         assert.match(printed, /has the managed policy\s+\S+AdministratorAccess/);
         await workstation.run(`aws iam detach-role-policy ${policy}`);
-        assert.doesNotMatch(await workstation.run(CHECK_LIVE), /Added outside/);
+        assert.doesNotMatch(
+            await workstation.run(CHECK_LIVE),
+            /Beside the program|has the (inline|managed) policy/,
+        );
     });
 
     it("is taken over after a lost state", async () => {

@@ -129,13 +129,12 @@ describe("access through VaultPki ends", function () {
         const { code, text } = await readLiveStatus(pki.stack, environment());
         assert.notEqual(code, 0);
         const [, path = ""] = /The AppRole (\S+) is not in the program/.exec(text) ?? assert.fail(text);
-        const [, accessor = "", command = ""] =
-            /1 other secret id .*Accessors: (\S+)\. .*`(bao write .*?)`/.exec(text) ?? assert.fail(text);
-        await runBao(`bao delete ${path}\n${command.replace("<accessor>", accessor)}`, environment());
+        const [, command = ""] = /`(bao write .*?)`/.exec(text) ?? assert.fail(text);
+        await runBao(`bao delete ${path}\n${command}`, environment());
         assert.equal(await job.signsIn(), false);
         assert.doesNotMatch(
             (await readLiveStatus(pki.stack, environment())).text,
-            /Needs attention|Added|Unknown/,
+            /Needs attention|Beside the program|Unknown/,
         );
     });
 

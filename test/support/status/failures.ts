@@ -38,6 +38,7 @@ export function parseCall({ method = "", url = "", headers }: IncomingMessage, b
 const REST_ACTIONS = [
     [/\/functions\/[^/]+\/policy$/, "GetPolicy"],
     [/\/functions\/[^/]+$/, "GetFunction"],
+    [/\?policy=?$/, "GetBucketPolicy"],
     [/list-type=2/, "ListBucket"],
     [/x-id=GetObject/, "GetObject"],
 ] as const;

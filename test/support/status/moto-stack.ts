@@ -48,6 +48,11 @@ export function toPermission({ fromPort, toPort, cidrIpv4, referencedSecurityGro
     return { IpPermissions: [{ IpProtocol: "tcp", FromPort: fromPort, ToPort: toPort, ...peer }] };
 }
 
+/** In place of the component's: moto ignores the conditions of a denial, and would refuse every write. */
+const BUCKET_POLICY = JSON.stringify({
+    Statement: [{ Effect: "Deny", Principal: "*", Action: "s3:DeleteBucket", Resource: "*" }],
+});
+
 /** In the order of creation. */
 const CREATORS: Readonly<Record<string, Create>> = {
     SecurityGroup: async ({ id }, call) => ({ id: await createGroup(id, call) }),
@@ -108,6 +113,13 @@ const CREATORS: Readonly<Record<string, Create>> = {
             "FunctionArn",
         ),
     }),
+    Permission: (permission, call) =>
+        call("lambda", "add_permission", {
+            FunctionName: String(permission.function).split(":").at(-1),
+            StatementId: permission.statementId,
+            Action: permission.action,
+            Principal: permission.principal,
+        }),
     RolePolicy: ({ role, name, policy }, call) =>
         call("iam", "put_role_policy", { RoleName: role, PolicyName: name, PolicyDocument: policy }),
     Table: ({ name }, call) =>
@@ -122,6 +134,8 @@ const CREATORS: Readonly<Record<string, Create>> = {
             Bucket: bucket,
             CreateBucketConfiguration: { LocationConstraint: REGION },
         }),
+    BucketPolicy: ({ bucket, policy }, call) =>
+        call("s3", "put_bucket_policy", { Bucket: bucket, Policy: policy }),
 };
 
 /** Returns the resources as `pulumi stack export` has them, with moto's ids. */
@@ -140,7 +154,12 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
                 parent: findParent(urn, name)?.urn,
                 id,
                 inputs,
-                outputs: { id, ...outputs },
+                outputs: {
+                    id,
+                    ...(type.endsWith(":Permission") && { statementId: name }),
+                    ...outputs,
+                    ...(type.endsWith(":BucketPolicy") && { policy: BUCKET_POLICY }),
+                },
             };
         }),
     );

@@ -2,11 +2,20 @@
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { invalidInput, PortcullisError } from "../../../../provider/shared/errors";
 import { isRegion } from "../../../../provider/shared/region";
-import { AwsRefusal, foreignAnswerError, type AwsApi } from "../../../../provider/aws/api/calls";
+import { foreignAnswerError, type AwsApi } from "../../../../provider/aws/api/calls";
 import { PARTITIONS } from "../../../../provider/aws/api/partitions";
-import { otherTargetError, type Part, type ProbeContext } from "../probe";
+import { otherTargetError, type ProbeContext } from "../probe";
 
 export type { AwsApi };
+
+/** What the comparison of one of a component's resources may need. */
+export interface Account extends Pick<ProbeContext, "getAwsApi"> {
+    /** In the component's region. */
+    readonly aws: AwsApi;
+    readonly children: readonly ExportedResource[];
+    /** What it declares beside the component is in the program too. */
+    readonly stack: readonly ExportedResource[];
+}
 
 /** @throws PortcullisError `AmbiguousMatch` if the credentials are those of another account */
 export async function connectToAws(
@@ -22,14 +31,6 @@ export async function connectToAws(
         `The stack belongs to the AWS account ${account}, but the credentials are those of ${liveAccount}.`,
         "Use the credentials of the stack's account, for example with AWS_PROFILE.",
     );
-}
-
-/** Leaves a part out if AWS denies it. Only for a right that the manual lists as optional. */
-export function skipIfDenied(subject: string, part: Promise<Part>): Promise<Part> {
-    return part.catch((error: unknown) => {
-        if (!(error instanceof AwsRefusal && error.awsCode.startsWith("AccessDenied"))) throw error;
-        return { unchecked: [`${subject}: ${error.message}`] };
-    });
 }
 
 /** Reads the account and region from the children's ARNs. IAM's have no region, so the partition's first one is used. */

@@ -1,16 +1,26 @@
 /** Compares two AWS policy documents. AWS may reorder lists, and unwrap those with one item, so neither counts. */
 import { parseStatements } from "../../../../provider/shared/iam-policy";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
-import { describeSetChange } from "../probe";
+import { changed, describeSetChange, type Observations } from "../drift";
 
 /**
- * Returns a sentence about the difference, or nothing if the policies are equivalent. An empty text means no policy.
+ * Returns the difference, or nothing if the policies are equivalent. An empty text means no policy.
  * @param subject begins the sentence, such as "The trust policy of admin"
  */
-export function comparePolicies(subject: string, deployed: string, live: string): readonly string[] {
+export function comparePolicies(
+    subject: string,
+    deployed: string,
+    live: string,
+    undo?: string,
+): Observations {
     const [before, after] = [parseStatements(deployed), parseStatements(live)];
     if (canonicalJson(before) === canonicalJson(after)) return [];
-    return [`${subject} ${describeSetChange(listValues(before), listValues(after)) ?? "was changed"}.`];
+    return [
+        changed(
+            `${subject} ${describeSetChange(listValues(before), listValues(after)) ?? "was changed"}.`,
+            undo,
+        ),
+    ];
 }
 
 /** Lists the values with the keys that they are under, such as `Action=sts:TagSession`. */

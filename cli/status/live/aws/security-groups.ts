@@ -3,7 +3,8 @@ import { z } from "zod";
 import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { filterByType, listComponents, parseAll } from "../deployed";
-import { describeSetChange, toDriftVerdict, type Probe, type ProbeContext, type Verdict } from "../probe";
+import { added, changed, judgeDrift, type Observations } from "../drift";
+import type { Probe, ProbeContext, Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 
 const INGRESS_TYPE = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
@@ -20,7 +21,18 @@ const ruleSchema = z.object({
     referencedSecurityGroupId: z.string().nullish(),
 });
 
+const olderRuleSchema = ruleSchema.pick({ fromPort: true, toPort: true }).extend({
+    type: z.string(),
+    protocol: z.string(),
+    self: z.boolean().nullish(),
+    sourceSecurityGroupId: z.string().nullish(),
+    cidrBlocks: z.array(z.string()).nullish(),
+    ipv6CidrBlocks: z.array(z.string()).nullish(),
+    prefixListIds: z.array(z.string()).nullish(),
+});
+
 interface Rule {
+    readonly id?: string | undefined;
     readonly isEgress: boolean;
     readonly protocol: string;
     readonly ports: readonly string[];
@@ -55,40 +67,66 @@ async function checkGroups(
     // CloudHSM creates its cluster's group, with rules between the HSMs and for outgoing traffic.
     const isHsmGroup = filterByType(children, "aws:cloudhsmv2/cluster:Cluster").length > 0;
     const aws = await connectToAws(children, context);
-    const differences = await Promise.all(
-        [...groupIds].map(async (groupId) => {
-            const describe = (rules: readonly Rule[]): readonly string[] =>
-                rules
-                    .filter(({ isEgress, peer }) => !isHsmGroup || !(isEgress || peer === groupId))
-                    .map(formatRule);
-            const live = await readLiveRules(aws, groupId);
-            const deployed = describe(listDeployedRules(stack, groupId));
-            const change = live === undefined ? "was deleted" : describeSetChange(deployed, describe(live));
-            return change === undefined ? [] : [`The security group ${groupId} ${change}.`];
-        }),
-    );
-    return toDriftVerdict(
-        differences.flat(),
-        "The rules of the security groups are as deployed.",
-        "To restore a rule, run `pulumi up --refresh`. Delete an added rule in EC2, and declare it in the program if you need it.",
-    );
+    const compare = async (groupId: string): Promise<Observations> => {
+        const subject = `The security group ${groupId}`;
+        const live = await readLiveRules(aws, groupId);
+        if (live === undefined) return [changed(`${subject} was deleted.`)];
+        const subtract = (rules: readonly Rule[], others: readonly Rule[]): readonly Rule[] =>
+            rules
+                .filter(({ isEgress, peer }) => !isHsmGroup || !(isEgress || peer === groupId))
+                .filter((rule) => !others.map(formatRule).includes(formatRule(rule)));
+        const declared = listDeployedRules(stack, groupId);
+        return [
+            ...subtract(declared, live).map((rule) => changed(`${subject} has lost ${formatRule(rule)}.`)),
+            ...subtract(live, declared).map((rule) =>
+                added(
+                    `${subject} has gained ${formatRule(rule)}.`,
+                    `aws ec2 revoke-security-group-${rule.isEgress ? "egress" : "ingress"} --group-id ${groupId} --security-group-rule-ids ${rule.id ?? ""} --region ${aws.region}`,
+                ),
+            ),
+        ];
+    };
+    return judgeDrift([...groupIds].map(compare), "The rules of the security groups are as deployed.");
 }
 
 /** Includes the rules that the program adds to the group outside the component. */
 function listDeployedRules(stack: readonly ExportedResource[], groupId: string): readonly Rule[] {
     const ofGroup = stack.filter(({ outputs }) => outputs.securityGroupId === groupId);
-    return [INGRESS_TYPE, EGRESS_TYPE].flatMap((type) =>
-        parseAll(ofGroup, type, ruleSchema).map((rule) => {
-            const peers = [rule.cidrIpv4, rule.cidrIpv6, rule.prefixListId, rule.referencedSecurityGroupId];
-            return {
-                isEgress: type === EGRESS_TYPE,
-                protocol: rule.ipProtocol,
-                ports: [String(rule.fromPort), String(rule.toPort)],
-                // A group of another account is written `<account>/<id>`.
-                peer: peers.join("").replace(/^\d{12}\//, ""),
-            };
-        }),
-    );
+    const toRule = (
+        isEgress: boolean,
+        protocol: string,
+        { fromPort, toPort }: Pick<z.output<typeof ruleSchema>, "fromPort" | "toPort">,
+        peer: string,
+    ): Rule => ({
+        isEgress,
+        protocol,
+        ports: [String(fromPort), String(toPort)],
+        // A group of another account is written `<account>/<id>`.
+        peer: peer.replace(/^\d{12}\//, ""),
+    });
+    return [
+        ...[INGRESS_TYPE, EGRESS_TYPE].flatMap((type) =>
+            parseAll(ofGroup, type, ruleSchema).map((rule) => {
+                const peers = [
+                    rule.cidrIpv4,
+                    rule.cidrIpv6,
+                    rule.prefixListId,
+                    rule.referencedSecurityGroupId,
+                ];
+                return toRule(type === EGRESS_TYPE, rule.ipProtocol, rule, peers.join(""));
+            }),
+        ),
+        ...parseAll(ofGroup, "aws:ec2/securityGroupRule:SecurityGroupRule", olderRuleSchema).flatMap((rule) =>
+            [
+                rule.cidrBlocks,
+                rule.ipv6CidrBlocks,
+                rule.prefixListIds,
+                rule.self ? groupId : rule.sourceSecurityGroupId,
+            ]
+                .flat()
+                .flatMap((peer) => (peer ? toRule(rule.type === "egress", rule.protocol, rule, peer) : [])),
+        ),
+    ];
 }
 
 async function readLiveRules(aws: AwsApi, groupId: string, NextToken?: string): Promise<Rule[] | undefined> {
@@ -97,6 +135,7 @@ async function readLiveRules(aws: AwsApi, groupId: string, NextToken?: string): 
     if (page === undefined) return undefined;
     if (NextToken && page.NextToken === NextToken) throw foreignAnswerError("ec2:DescribeSecurityGroupRules");
     const rules = (page.SecurityGroupRules ?? []).map((rule): Rule => ({
+        id: rule.SecurityGroupRuleId,
         isEgress: rule.IsEgress === true,
         protocol: rule.IpProtocol ?? "",
         ports: [String(rule.FromPort), String(rule.ToPort)],

@@ -8,6 +8,7 @@ import { buildStatusReport, type StatusInputs } from "../../../ssh/status-report
 import { listLiveWorkers } from "../../../ssh/workers/roster";
 import { readWorkerRecords } from "../../../ssh/workers/worker-records";
 import { listComponents, parseAll } from "../deployed";
+import { changed, judgeObservations } from "../drift";
 import { joinSentences, type Probe, type ProbeContext, type Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
 
@@ -43,7 +44,15 @@ async function checkWorkers(children: readonly ExportedResource[], context: Prob
         throw new PortcullisError({ code: "InvalidInput", problem, remedy: "Finish a `pulumi up`." });
     }
     const aws = await connectToAws(children, context);
-    const records = await readWorkerRecords(table.name, aws.region);
+    const records = await readWorkerRecords(table.name, aws.region).catch((error: unknown) => {
+        const { cause } = error instanceof PortcullisError ? error : {};
+        if (!(cause instanceof Error) || cause.name !== "ResourceNotFoundException") throw error;
+    });
+    if (records === undefined)
+        return judgeObservations(
+            [changed(`The table ${table.name}, which lists the workers, was deleted.`)],
+            "",
+        );
     const current = await findCurrentKey(aws, children, records);
     if (current === undefined) {
         const remedy =

@@ -14,11 +14,11 @@ import {
     getRoleName,
 } from "../../../../provider/vault/initialization/administrators";
 import { buildNodeRole, hasProperties, NODE_ROLE } from "../../../../provider/vault/initialization/configure";
-import { ADMINISTRATOR_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
+import { POLICIES } from "../../../../provider/vault/initialization/policies";
 import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import { filterByType, listComponents, parseOutputs } from "../deployed";
-import { otherTargetError, REFRESH_REMEDY } from "../probe";
-import type { LiveTopic, Probe, Verdict } from "../probe";
+import { changed, type Observations } from "../drift";
+import { otherTargetError, type LiveTopic, type Probe, type Verdict } from "../probe";
 import {
     administratorsSchema,
     hasClientCertificate,
@@ -42,6 +42,8 @@ const rolesSchema = z.object({
     node: z.object({ authorityPem: z.string(), dnsNames: z.array(z.string()) }).optional(),
 });
 
+const ROLES = "auth/cert/certs";
+
 const policiesSchema = z.object({ token_policies: z.array(z.string()) });
 
 const autopilotSchema = z.object({
@@ -52,8 +54,9 @@ const autopilotSchema = z.object({
     ),
 });
 
-/** The properties that limit who can use a role. Each must be empty, unless the package sets it. */
+/** The properties that limit who can use a role, or for how long. Each must be empty, unless the package sets it. */
 const LIMITS = [
+    "token_period",
     "token_bound_cidrs",
     "allowed_common_names",
     "allowed_dns_sans",
@@ -168,39 +171,56 @@ function readAutopilotState(
 }
 
 async function checkAdministrators(resource: ExportedResource, survey: Survey): Promise<Verdict> {
-    const { read, differences } = survey;
     const { administrators, node } = parseOutputs(resource, rolesSchema);
     const declared = new Map(
         administrators.map((admin) => [getRoleName(admin), buildAdministratorRole(admin)]),
     );
     if (node !== undefined) declared.set(NODE_ROLE, buildNodeRole(node));
-    const readRole = (name: string) => read(`auth/cert/certs/${encodeURIComponent(name)}`);
-    for (const [name, expected] of declared) {
-        const live = await readRole(name);
-        if (live === undefined) differences.push(`The role ${name} was deleted.`);
-        else {
-            const changed = [...new Set([...Object.keys(expected), ...LIMITS])].filter(
-                (key) => !hasProperties(live, { [key]: expected[key] }),
+    const comparePolicy = async ([name, policy]: [string, string]): Promise<Observations> => {
+        const live = await survey.read(`sys/policies/acl/${name}`);
+        if (hasProperties(live, { policy })) return [];
+        return [changed(`The policy ${name} was ${live ? "changed" : "deleted"}.`)];
+    };
+    return survey.judge(
+        [
+            ...[...declared].map(([name, expected]) => compareRole(name, expected, survey)),
+            ...Object.entries(POLICIES).map(comparePolicy),
+            findOtherRoles([...declared.keys()], survey),
+        ],
+        "The administrators are as deployed.",
+    );
+}
+
+async function compareRole(
+    name: string,
+    expected: Readonly<Record<string, unknown>>,
+    survey: Survey,
+): Promise<Observations> {
+    const path = `${ROLES}/${name}`;
+    const live = await survey.read(encodeURI(path));
+    if (live === undefined) return [changed(`The role ${name} was deleted.`)];
+    return [...new Set([...Object.keys(expected), ...LIMITS])]
+        .filter(
+            (key) => !hasProperties(live, { [key]: expected[key] }) && (key in expected || live[key] !== 0),
+        )
+        .map((key) => {
+            // An update writes only the properties that the package sets.
+            const command = survey.formatCommand("write", path, `${key}=${key === "token_period" ? 0 : ""}`);
+            return changed(
+                `The role ${name} differs in ${key}.`,
+                key in expected ? undefined : `Run \`${command}\`.`,
             );
-            if (changed.length > 0) differences.push(`The role ${name} differs in ${joinNames(changed)}.`);
-        }
-    }
-    for (const name of await survey.list("auth/cert/certs", [...declared.keys()])) {
-        if (declared.has(name)) continue;
-        const { token_policies: policies } = policiesSchema.parse(await readRole(name));
-        if (policies.includes(ADMINISTRATOR_POLICY))
-            differences.push(`The role ${name} grants administrator access, but is not in the program.`);
-        else if (!survey.isDeclared(`auth/cert/certs/${name}`))
-            survey.additions.push(
-                `The role auth/cert/certs/${name} has the policies [${policies.join(", ")}].`,
-            );
-    }
-    for (const [name, policy] of Object.entries(POLICIES)) {
-        if (!hasProperties(await read(`sys/policies/acl/${name}`), { policy }))
-            differences.push(`The policy ${name} was changed.`);
-    }
-    return survey.toVerdict("The administrators are as deployed.", [
-        ...REFRESH_REMEDY,
-        "If Pulumi leaves an added role or limit, remove it in Vault, under auth/cert/certs.",
-    ]);
+        });
+}
+
+/** Others may use the auth method, but not the package's policies. */
+async function findOtherRoles(declared: readonly string[], survey: Survey): Promise<Observations> {
+    const describe = async (path: string) => {
+        const { token_policies: policies } = policiesSchema.parse(await survey.read(encodeURI(path)));
+        const list = `[${policies.join(", ")}]`;
+        return policies.some((policy) => policy in POLICIES)
+            ? survey.reportAdded("The role", path, `, with the policies ${list},`)
+            : ({ kind: "beside", text: `The role ${path} has the policies ${list}.` } as const);
+    };
+    return Promise.all((await survey.listUndeclared(ROLES, declared)).map(describe));
 }

@@ -3,11 +3,19 @@ import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
 import { listValues, type Entry } from "../../../../provider/shared/access/gate";
+import { CA_DIGEST, computeCaDigest } from "../../../../provider/shared/access/record";
 import { storedRecordSchema, upgradeRecord } from "../../../../provider/shared/access/stored/record";
-import { joinNames } from "../../../../provider/shared/text/join-names";
-import { filterByType, parseAll } from "../deployed";
-import { describeSetChange, otherTargetError, type Verdict } from "../probe";
-import { AUTH_MOUNT_TYPE, mountsSchema, type Survey } from "./survey";
+import { filterByType, parseAll, parseOutputs } from "../deployed";
+import {
+    added,
+    changed,
+    describeSetChange,
+    formatCommand,
+    type Observation,
+    type Observations,
+} from "../drift";
+import type { Verdict } from "../probe";
+import { AUTH_MOUNT_TYPE, GROUP_TYPE, mountSchema, type Survey } from "./survey";
 
 export const JWT_ROLE_TYPE = "vault:jwt/authBackendRole:AuthBackendRole";
 
@@ -16,111 +24,114 @@ const valuesSchema = z
     .union([z.array(z.string()), z.string()])
     .nullish()
     .transform((values) => [values ?? []].flat().filter((value) => value !== ""));
-const claimsSchema = z
-    .record(z.string(), valuesSchema)
-    .nullish()
-    .transform((claims) =>
-        Object.entries(claims ?? {}).flatMap(([claim, values]) =>
-            values.flatMap((value) => value.split(",")).map((value) => `${claim}=${value}`),
-        ),
-    );
-const mountSchema = z.object({ path: z.string(), accessor: z.string() });
-const roleSchema = z.looseObject({
-    backend: z.string(),
-    roleName: z.string(),
-    boundSubject: valuesSchema,
-    boundAudiences: valuesSchema,
-    boundClaims: claimsSchema,
-    groupsClaim: valuesSchema,
-    allowedRedirectUris: valuesSchema,
-    tokenBoundCidrs: valuesSchema,
-    tokenPolicies: valuesSchema,
-});
+const roleSchema = z.object({ backend: z.string(), roleName: z.string() });
 const groupSchema = z.object({
     name: z.string(),
     policies: valuesSchema,
     metadata: z.object({ group: z.string() }),
 });
 const liveGroupSchema = z.object({
+    id: z.string().optional(),
     policies: valuesSchema,
-    alias: z.object({ name: valuesSchema }).nullish(),
+    alias: z.object({ name: valuesSchema, mount_accessor: z.string().optional() }).nullish(),
     parent_group_ids: valuesSchema,
 });
 const aliasSchema = z.object({ name: z.string(), mount_accessor: z.string(), canonical_id: z.string() });
 const aliasesSchema = z.object({ key_info: z.record(z.string(), aliasSchema) }).optional();
 
 export async function checkSignIn(children: readonly ExportedResource[], survey: Survey): Promise<Verdict> {
-    const { read, differences } = survey;
+    const deletedMounts = await survey.findDeletedMounts("sys/auth", children);
     const mounts = parseAll(children, AUTH_MOUNT_TYPE, mountSchema);
-    const liveMounts = mountsSchema.parse((await read("sys/auth")) ?? {});
-    // Vault chose the accessors at random, so one of them identifies the cluster.
-    if (!mounts.some(({ path, accessor }) => liveMounts[`${path}/`]?.accessor === accessor))
-        throw otherTargetError(
-            `This Vault does not have the auth methods that the stack created (${joinNames(mounts.map(({ path }) => path))}), so it may be another cluster.`,
-            "Set VAULT_ADDR and VAULT_NAMESPACE to those of the stack. If they are right, the auth methods were deleted.",
-        );
-    survey.compareAuthMounts(children, liveMounts);
-    const roles = parseAll(children, JWT_ROLE_TYPE, roleSchema);
-    // The configurations are encrypted in the state, but the record has what they admit.
-    const entries = parseAll(children, "shared:AccessRecord", storedRecordSchema).flatMap((record) =>
-        upgradeRecord(record).access.gates.flatMap((gate) => gate.entries),
-    );
-    for (const { path } of mounts) {
-        differences.push(...(await compareConfig(path, entries, survey)));
+    const accessors = mounts.map(({ accessor }) => accessor);
+    const roles = filterByType(children, JWT_ROLE_TYPE).map((resource) => ({
+        ...parseOutputs(resource, roleSchema),
+        resource,
+    }));
+    const findRoles = async ({ path }: { readonly path: string }): Promise<Observations> => {
         const declared = roles.filter(({ backend }) => backend === path).map(({ roleName }) => roleName);
-        for (const name of await survey.listUndeclared(`auth/${path}/role`, declared))
-            differences.push(`The role auth/${path}/role/${name} is not in the program.`);
-    }
-    const accessors = mounts.map(({ path }) => liveMounts[`${path}/`]?.accessor);
-    await survey.ifAllowed("Groups that the program lacks", () =>
-        compareAliases(children, accessors, survey),
+        const others = await survey.listUndeclared(`auth/${path}/role`, declared);
+        return others.map((other) => survey.reportAdded("The role", other));
+    };
+    return survey.judge(
+        [
+            deletedMounts,
+            survey.findFormerAuthMounts(children),
+            ...mounts.map(({ path }) => compareConfig(path, children, survey)),
+            ...mounts.map(findRoles),
+            findAliases(children, accessors, survey),
+            ...roles.map((role) =>
+                survey.compareRole(`auth/${role.backend}/role/${role.roleName}`, role.resource),
+            ),
+            ...filterByType(children, GROUP_TYPE).map((group) => compareGroup(group, accessors, survey)),
+        ],
+        "The sign-in of people and workloads is as deployed.",
     );
-    for (const role of roles) differences.push(...(await compareRole(role, survey)));
-    for (const group of parseAll(children, "vault:identity/group:Group", groupSchema))
-        differences.push(...(await compareGroup(group, survey)));
-    return survey.toVerdict("The sign-in of people and workloads is as deployed.");
 }
 
 /** Names the group and not its alias: without the alias, members who are signed in would keep the group's policies. */
-async function compareAliases(
+async function findAliases(
     children: readonly ExportedResource[],
-    accessors: readonly (string | undefined)[],
+    accessors: readonly string[],
     survey: Survey,
-): Promise<void> {
+): Promise<Observations> {
     const declared = filterByType(children, "vault:identity/groupAlias:GroupAlias").flatMap(
         ({ id }) => id ?? [],
     );
     // Only the people's role has a claim with groups.
-    if (declared.length === 0) return;
+    if (declared.length === 0) return [];
+    // An added alias may repeat the name of a group, so this fails if one is a secret.
+    parseAll(children, GROUP_TYPE, groupSchema);
     const folder = "identity/group-alias/id";
     const aliases = aliasesSchema.parse(await survey.read(`${folder}?list=true`))?.key_info ?? {};
     survey.expectListed(folder, Object.keys(aliases), declared);
-    for (const [id, { name, mount_accessor: accessor, canonical_id: groupId }] of Object.entries(aliases)) {
-        if (!accessors.includes(accessor) || survey.isDeclared(id)) continue;
-        const [kind, path] = survey.isDeclared(groupId)
-            ? ["alias", `${folder}/${id}`]
-            : ["group", `identity/group/id/${groupId}`];
-        survey.strayPaths.push(path);
-        survey.differences.push(`The ${kind} ${path}, for members of "${name}", is not in the program.`);
-    }
+    return Object.entries(aliases).flatMap(
+        ([id, { name, mount_accessor: accessor, canonical_id: groupId }]) => {
+            const isOfOwnGroup = children.some((child) => child.id === groupId);
+            if (survey.isDeclared(id) || !(isOfOwnGroup || accessors.includes(accessor))) return [];
+            const [subject, path] = survey.isDeclared(groupId)
+                ? ["The alias", `${folder}/${id}`]
+                : ["The group", `identity/group/id/${groupId}`];
+            return { ...survey.reportAdded(subject, path, `, for members of "${name}",`), path };
+        },
+    );
 }
 
-async function compareConfig(path: string, entries: readonly Entry[], survey: Survey): Promise<string[]> {
+async function compareConfig(
+    path: string,
+    children: readonly ExportedResource[],
+    survey: Survey,
+): Promise<Observations> {
     const live = await survey.read(`auth/${path}/config`);
-    if (live === undefined) return [`The auth method ${path} was deleted.`];
+    if (live === undefined) return [changed(`The auth method ${path} was deleted.`)];
     const readValue = ({ conditions }: Entry, attribute: string): string[] =>
         listValues(conditions[attribute]);
-    const own = entries.filter((entry) => readValue(entry, "authMount").includes(path));
+    // The configurations are encrypted in the state, but the record has what they admit.
+    const own = parseAll(children, "shared:AccessRecord", storedRecordSchema)
+        .flatMap((record) => upgradeRecord(record).access.gates.flatMap((gate) => gate.entries))
+        .filter((entry) => readValue(entry, "authMount").includes(path));
     // The record leaves out entries that depend on a secret argument.
     if (own.length === 0) {
-        survey.unchecked.push(
-            `The issuer and keys of auth/${path}: the state has no readable record of them.`,
-        );
-        return [];
+        const text = `The issuer and keys of auth/${path}: the state has no readable record of them.`;
+        return [{ kind: "unchecked", text }];
     }
     const listDeployed = (attribute: string): string[] => own.flatMap((entry) => readValue(entry, attribute));
-    const issuers = [live.bound_issuer, live.oidc_discovery_url, live.jwks_url];
-    return describeChanges(`The auth method ${path}`, {
+    const pairs =
+        z
+            .array(z.object({ jwks_url: z.string() }))
+            .nullish()
+            .parse(live.jwks_pairs) ?? [];
+    const issuers = [
+        live.bound_issuer,
+        live.oidc_discovery_url,
+        live.jwks_url,
+        pairs.map((pair) => pair.jwks_url),
+    ];
+    const config = children.find(({ outputs }) => outputs.path === `auth/${path}/config`);
+    const digest = config?.outputs[CA_DIGEST];
+    // A refresh reads only the fields that the program has.
+    const undo = config && `Run \`${formatCommand("pulumi", "up", "--refresh", "--replace", config.urn)}\`.`;
+    const subject = `The auth method ${path}`;
+    const changes = describeChanges(subject, {
         "its issuer": [listDeployed("issuer"), issuers.flatMap((url) => valuesSchema.parse(url))],
         oidc_client_id: [listDeployed("clientId"), valuesSchema.parse(live.oidc_client_id)],
         jwt_validation_pubkeys: [
@@ -128,6 +139,9 @@ async function compareConfig(path: string, entries: readonly Entry[], survey: Su
             valuesSchema.parse(live.jwt_validation_pubkeys).map(computeKeyId),
         ],
     });
+    if (digest !== undefined && digest !== computeCaDigest(live))
+        changes.push(`${subject} trusts other CAs for its issuer's server.`);
+    return changes.map((text) => changed(text, undo));
 }
 
 function computeKeyId(pem: string): string {
@@ -135,34 +149,38 @@ function computeKeyId(pem: string): string {
     return createHash("sha256").update(der).digest("base64url");
 }
 
-async function compareRole(role: z.output<typeof roleSchema>, survey: Survey): Promise<string[]> {
-    const path = `auth/${role.backend}/role/${role.roleName}`;
-    const live = await survey.read(path);
-    if (live === undefined) return [`The role ${path} was deleted.`];
-    survey.compareLimits(path, role, live);
-    return describeChanges(`The role ${path}`, {
-        bound_subject: [role.boundSubject, valuesSchema.parse(live.bound_subject)],
-        bound_audiences: [role.boundAudiences, valuesSchema.parse(live.bound_audiences)],
-        bound_claims: [role.boundClaims, claimsSchema.parse(live.bound_claims)],
-        groups_claim: [role.groupsClaim, valuesSchema.parse(live.groups_claim)],
-        allowed_redirect_uris: [role.allowedRedirectUris, valuesSchema.parse(live.allowed_redirect_uris)],
-        token_bound_cidrs: [role.tokenBoundCidrs, valuesSchema.parse(live.token_bound_cidrs)],
-        token_policies: [role.tokenPolicies, valuesSchema.parse(live.token_policies)],
-    });
-}
-
 async function compareGroup(
-    { name, policies, metadata }: z.output<typeof groupSchema>,
-    { read, additions }: Survey,
-): Promise<string[]> {
-    const live = liveGroupSchema.optional().parse(await read(`identity/group/name/${name}`));
-    if (live === undefined) return [`The group ${name} was deleted.`];
-    for (const id of live.parent_group_ids)
-        additions.push(`The group ${name} also has the policies of its parent, identity/group/id/${id}.`);
-    return describeChanges(`The group ${name}`, {
+    group: ExportedResource,
+    accessors: readonly string[],
+    survey: Survey,
+): Promise<Observations> {
+    const { name, policies, metadata } = parseOutputs(group, groupSchema);
+    const live = liveGroupSchema.optional().parse(await survey.read(`identity/group/name/${name}`));
+    if (live === undefined) return [changed(`The group ${name} was deleted.`)];
+    const { name: aliases = [], mount_accessor: accessor } = live.alias ?? {};
+    const origin = accessor === undefined || accessors.includes(accessor) ? "" : ` of ${accessor}`;
+    const changes = describeChanges(`The group ${name}`, {
         policies: [policies, live.policies],
-        "its alias": [[metadata.group], live.alias?.name ?? []],
+        "its alias": [[metadata.group], aliases.map((alias) => alias + origin)],
     });
+    const describeParent = async (id: string): Promise<Observation> => {
+        const path = `identity/group/id/${id}`;
+        const members = valuesSchema.parse((await survey.read(path))?.member_group_ids);
+        const rest = members.filter((member) => member !== live.id).join(",");
+        return added(
+            `The group ${name} also has the policies of its parent, ${path}.`,
+            survey.formatCommand("write", path, `member_group_ids=${rest}`),
+        );
+    };
+    const isDeclaredParent = (id: string): boolean =>
+        survey.stack.some(
+            ({ outputs, ...other }) =>
+                !other.isExternal &&
+                (other.id === id || outputs.groupId === id) &&
+                [outputs.memberGroupIds].flat().includes(group.id),
+        );
+    const parents = live.parent_group_ids.filter((id) => !isDeclaredParent(id)).map(describeParent);
+    return [...changes.map((text) => changed(text)), ...(await Promise.all(parents))];
 }
 
 function describeChanges(

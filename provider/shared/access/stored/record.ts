@@ -89,8 +89,21 @@ export function readRecordedAccess(properties: unknown): Access | undefined {
     return record?.secretAccess ?? record?.access;
 }
 
+/** These two hold for any stack. `status` prints them in place of what a record has. */
+export const AWS_SIGN_IN_RECOVERY = {
+    briefRecovery: "Deploy the last good program as root, or another IAM admin.",
+    recovery:
+        "Sign in without the identity provider, as the account's root user or another administrator of IAM, and deploy the last program that worked.",
+};
+
+export const VAULT_SIGN_IN_RECOVERY = {
+    briefRecovery: "Sign in to Vault in another way, and deploy the last arguments.",
+    recovery:
+        "Restore the arguments, and run `pulumi up` with a token from an auth method that the component does not manage. If there is none, whoever holds the cluster's unseal or recovery keys can generate a root token.",
+};
+
 export const EXPIRED_SAML_STEP =
-    "Add a new certificate at the identity provider, unless it has one, and deploy its new metadata with the old in `saml.formerMetadata`. AWS goes on accepting the expired key. If nobody can sign in, deploy as a break-glass identity or root.";
+    "Add a new certificate at the identity provider, unless it has one, and deploy its new metadata with the old in `saml.formerMetadata`. AWS goes on accepting the expired key. If nobody can sign in, deploy as root, or another administrator of IAM.";
 export const EXPIRED_SSH_STEP =
     "Set a later `expiry-time` in `keyOptions`, or remove it, and run `pulumi up`, which needs no SSH. Workers get it with the next rotation or hourly check.";
 

@@ -3,6 +3,7 @@ import { beforeAll, describe, expect, test } from "@jest/globals";
 import { marshall } from "@aws-sdk/util-dynamodb";
 import { checkLive } from "../../../../cli/status/live/check-live";
 import { ENCRYPTED_VALUE, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { serializeAccess } from "../../../../provider/shared/access/stored/record";
 import { computeSshFingerprint } from "../../../../provider/ssh/public-key";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";
 import { ACCESS_DENIED, toXmlError, toXmlReply, useFakeAws, type AwsReply } from "../aws/fake-aws";
@@ -94,21 +95,56 @@ describe("a role of FederatedCredentials", () => {
     };
 
     test("has nothing to add if it is as deployed", async () => {
-        const text = "The identity provider, the roles and their declared policies are as deployed.";
+        const text = "The roles and policies in AWS are as deployed.";
         expect(await checkRole({})).toEqual({ component: "it", topic: "drift", state: "ok", text });
     });
 
-    test("stays OK with policies that were added by hand, and names them, also from a later page", async () => {
+    test("needs attention with policies that were added by hand, also on a later page, and says how to remove them", async () => {
         const first = `${attached("arn:own")}<IsTruncated>true</IsTruncated><Marker>1</Marker>`;
-        expect(
-            await checkRole({ ...BY_HAND, ListAttachedRolePolicies: [first, attached(ADMIN)] }),
-        ).toMatchObject({
-            state: "ok",
-            additions: [
-                "The role reader has the inline policy more.",
-                `The role reader has the managed policy ${ADMIN}.`,
-            ],
+        const ListAttachedRolePolicies = [first, attached(ADMIN, "arn:$(id)")];
+        expect(await checkRole({ ...BY_HAND, ListAttachedRolePolicies })).toMatchObject({
+            state: "attention",
+            text: `The role reader has the inline policy more. The role reader has the managed policy arn:$(id). The role reader has the managed policy ${ADMIN}.`,
+            remedy: [
+                "Run `aws iam delete-role-policy --role-name reader --policy-name more`.",
+                "Run `aws iam detach-role-policy --role-name reader --policy-arn 'arn:$(id)'`.",
+                `Run \`aws iam detach-role-policy --role-name reader --policy-arn ${ADMIN}\`.`,
+                "To keep a change, first declare it in the program.",
+            ].join(" "),
         });
+    });
+
+    test.each([
+        [["Deny"], "ok"],
+        [["Deny", "Allow"], "attention"],
+        [[], "attention"],
+    ])("with an added policy that has the effects %j, is %s", async (effects, state) => {
+        const Statement = effects.map((Effect) => ({ Effect, Action: "*", Resource: "*" }));
+        const finding = await checkRole({
+            ListAttachedRolePolicies: attached("arn:own", "arn:added"),
+            GetPolicy: "<Policy><DefaultVersionId>v2</DefaultVersionId></Policy>",
+            GetPolicyVersion: `<PolicyVersion><Document>${JSON.stringify({ Statement })}</Document></PolicyVersion>`,
+        });
+        expect(finding?.state).toBe(state);
+        expect(JSON.stringify(finding)).toContain("has the managed policy arn:added");
+    });
+
+    test.each([
+        [["reader"], [ADMIN], "ok"],
+        [["reader"], [], "attention"],
+        [["writer"], [ADMIN], "attention"],
+    ])("if %j is adopted, and the role had %j at the last update, is %s", async (unmanaged, had, state) => {
+        const gate = { id: "sign-in", title: "", fix: "", recovery: "", entries: [], unmanaged };
+        const access = serializeAccess({ gates: [gate], expiries: [] });
+        const record = declare(
+            "portcullis:shared:AccessRecord",
+            { access },
+            "portcullis:index:FederatedCredentials",
+        );
+        const role = { managedPolicyArns: had, inlinePolicies: [{ name: "more" }] };
+        const finding = await checkRole(BY_HAND, { role, others: [record] });
+        expect(finding?.state).toBe(state);
+        expect(JSON.stringify(finding)).toContain(ADMIN);
     });
 
     test.each<[string, Record<string, unknown>, number]>([
@@ -123,7 +159,7 @@ describe("a role of FederatedCredentials", () => {
         ["aws-native:iam:RolePolicy", { roleName: "reader", policyName: "more" }, 1],
     ])("counts a %s with %j outside the component as declared", async (type, outputs, count) => {
         const finding = await checkRole(BY_HAND, { others: [declare(type, outputs)] });
-        expect(finding?.additions).toHaveLength(count);
+        expect(finding?.text.match(/reader has the/g)).toHaveLength(count);
     });
 
     test.each([{ policyArn: ENCRYPTED_VALUE }, { role: ENCRYPTED_VALUE }])(
@@ -131,10 +167,7 @@ describe("a role of FederatedCredentials", () => {
         async (secret) => {
             const others = [declare(ATTACHMENT_TYPE, { role: "reader", policyArn: ADMIN, ...secret })];
             const finding = await checkRole(BY_HAND, { others });
-            expect(finding).toMatchObject({
-                state: "ok",
-                unchecked: [expect.stringContaining("is a secret")],
-            });
+            expect(finding).toMatchObject({ state: "unknown", needsSecrets: true });
             expect(JSON.stringify(finding)).not.toContain(ADMIN);
         },
     );
@@ -165,7 +198,7 @@ describe("a role of FederatedCredentials", () => {
         [{ GetPolicy, GetPolicyVersion: toVersion("own") }, toPolicy("own"), { state: "ok" }],
         [{ GetPolicy, GetPolicyVersion: toVersion("*") }, toPolicy("own"), { state: "attention" }],
         [{ GetPolicy: toXmlError(404, "NoSuchEntity") }, toPolicy("own"), { state: "attention" }],
-        [{ GetPolicy: IAM_DENIED }, toPolicy("own"), { state: "ok", unchecked: [expect.any(String)] }],
+        [{ GetPolicy: IAM_DENIED }, toPolicy("own"), { state: "unknown" }],
         [{}, "", { state: "ok", unchecked: [expect.stringContaining("is a secret")] }],
     ])("compares the stack's own managed policy with %j", async (replies, policyDocument, expected) => {
         expect(await checkRole(replies, { policy: { policyDocument } })).toMatchObject(expected);
@@ -182,11 +215,10 @@ describe("a role of FederatedCredentials", () => {
     describe.each(["GetRolePolicy", "ListAttachedRolePolicies", "ListRolePolicies"])(
         "without %s",
         (action) => {
-            test("leaves out only that part, if it is denied", async () => {
+            test("is unknown if it is denied, and names the right", async () => {
                 expect(await checkRole({ [action]: IAM_DENIED })).toMatchObject({
-                    state: "ok",
-                    text: "The parts that could be checked are as deployed.",
-                    unchecked: [expect.stringContaining(`Grant this role iam:${action}.`)],
+                    state: "unknown",
+                    remedy: `Grant this role iam:${action}.`,
                 });
             });
 
@@ -206,11 +238,10 @@ describe("a role of FederatedCredentials", () => {
 
     test("is unknown with a secret policy, which hides no other finding", async () => {
         const secret = { policy: { policy: ENCRYPTED_VALUE } };
-        expect(await checkRole(BY_HAND, secret)).toMatchObject({
+        expect(await checkRole({}, secret)).toMatchObject({
             state: "unknown",
             remedy: expect.stringContaining("--show-secrets"),
             needsSecrets: true,
-            additions: { length: 2 },
         });
         expect(await checkRole({ ListAttachedRolePolicies: "" }, secret)).toMatchObject({
             state: "attention",
@@ -239,6 +270,8 @@ describe("the SSH components", () => {
         GetKeyPolicy: toJson({ Policy: toPolicy("own") }),
         DescribeKey: toJson({ KeyMetadata: { KeyState: "Enabled" } }),
         GetResourcePolicy: toJson({ ARN: "arn" }),
+        DescribeSecret: toJson({ ARN: "arn" }),
+        ListGrants: toJson({ Grants: [] }),
         policy: NOT_FOUND,
         GetFunction: toJson({ Configuration: { FunctionArn: "arn" } }),
     };
@@ -252,10 +285,21 @@ describe("the SSH components", () => {
             { DescribeKey: toJson({ KeyMetadata: { KeyState: "PendingDeletion" } }) },
         ],
         ["attention", "trust policy of reader has gained", { GetRole: TRUST.replace("sso", "*") }],
-        ["ok", "Grant this role lambda:GetFunction.", { GetFunction: ACCESS_DENIED }],
-        ["ok", "Grant this role kms:DescribeKey.", { DescribeKey: ACCESS_DENIED }],
-        ["ok", "Grant this role iam:GetRole.", { GetRole: IAM_DENIED }],
-        ["ok", `has the managed policy ${ADMIN}`, { ListAttachedRolePolicies: attached(ADMIN) }],
+        ["unknown", "Grant this role lambda:GetFunction.", { GetFunction: ACCESS_DENIED }],
+        ["unknown", "Grant this role kms:DescribeKey.", { DescribeKey: ACCESS_DENIED }],
+        ["unknown", "Grant this role iam:GetRole.", { GetRole: IAM_DENIED }],
+        ["attention", `has the managed policy ${ADMIN}`, { ListAttachedRolePolicies: attached(ADMIN) }],
+        [
+            "attention",
+            "--grant-id g1",
+            { ListGrants: toJson({ Grants: [{ GrantId: "g1", GranteePrincipal: "arn" }] }) },
+        ],
+        [
+            "ok",
+            "as deployed",
+            { ListGrants: toJson({ Grants: [{ GranteePrincipal: "ssm.amazonaws.com" }] }) },
+        ],
+        ["attention", "restore-secret", { DescribeSecret: toJson({ DeletedDate: 1 }) }],
         ["unknown", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE }],
         ["attention", "kms:GetKeyPolicy is not AWS's", { GetKeyPolicy: PROXY_PAGE, GetFunction: NOT_FOUND }],
         ["unknown", "The request failed", { policy: toJson({ Policy: "?" }) }],

@@ -46,7 +46,9 @@ describe("the values that the program has declared", () => {
         const refreshed = refresh(deployed, type, property);
         expect(refreshed).not.toEqual(deployed);
         const { resources, findings, outdated } = restoreDeclared(refreshed);
-        expect(listOutputs(resources)).toEqual(listOutputs(deployed));
+        // Only the record has the digest.
+        const restored = listOutputs(resources).map(({ caDigest: _digest, ...outputs }) => outputs);
+        expect(restored).toEqual(listOutputs(deployed));
         expect([findings, outdated.size]).toEqual([[], 0]);
     });
 

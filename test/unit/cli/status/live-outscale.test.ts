@@ -154,7 +154,7 @@ test.each([
         "4",
         {
             state: "ok",
-            text: expect.stringContaining("3 could not be compared"),
+            text: expect.stringContaining("The parts that could be checked"),
             unchecked: Array(3).fill(expect.stringContaining("ReadAccessKeys is denied")),
         },
     ],

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
-import { listLiveFindings } from "../../../../cli/status/live-findings";
+import { listLiveFindings } from "../../../../cli/status/live/findings";
 import { createNodeCertificate } from "../../../../cli/vault/snapshot/drill/certificate";
 import {
     ENCRYPTED_VALUE,
@@ -161,13 +161,45 @@ describe("VaultAccess", () => {
                     data: { alias: { name: "/staff" }, parent_group_ids: ["up"] },
                 },
             },
-            /^ok\n.*\n\+ .*identity\/group\/id\/up\.$/,
+            /^attention\n.*identity\/group\/id\/up\.$/,
+            [],
+        ],
+        [
+            "a parent group that the stack declares",
+            {
+                "GET identity/group/name/staff": {
+                    data: { alias: { name: "/staff" }, parent_group_ids: ["up"] },
+                },
+            },
+            AS_DEPLOYED,
+            [declare("vault:identity/group:Group", "up", { memberGroupIds: ["staff-id"] })],
+        ],
+        [
+            "an alias that has moved to another auth method",
+            {
+                "GET identity/group/name/staff": {
+                    data: { alias: { name: "/staff", mount_accessor: "old" } },
+                },
+            },
+            /^attention\n.*gained \/staff of old/,
+            [],
+        ],
+        [
+            "its only auth method deleted, in a cluster that has its group",
+            { "GET sys/auth": { data: {} }, "GET identity/group/id/staff-id": { data: {} } },
+            /^attention\nThe auth method oidc was deleted/,
+            [],
+        ],
+        [
+            "neither its auth method nor its group",
+            { "GET sys/auth": { data: {} } },
+            /^unknown\n.*another cluster/,
             [],
         ],
         [
             "denied aliases",
             { "GET identity/group-alias/id": refuse(403, "permission denied") },
-            /^ok\n.*\n\? .*"list" on identity\/group-alias\/id\.$/,
+            /^unknown\n.*GET identity\/group-alias\/id/,
             [],
         ],
         ["aliases that fail", { "GET identity/group-alias/id": refuse(400) }, /^unknown/, []],
@@ -217,7 +249,9 @@ describe("VaultPki", () => {
             backend: "pki",
             name: "server",
             allowAnyName: false,
+            allowedDomains: ["apps.example.org"],
         }),
+        declare("vault:index/policy:Policy", "", { name: "issue", policy: "" }),
         declare("vault:appRole/authBackendRole:AuthBackendRole", "", {
             ...role,
             roleId: "id",
@@ -237,16 +271,24 @@ describe("VaultPki", () => {
     const script: Script = {
         "GET sys/mounts": { data: { "pki/": { accessor: "pki" }, "canary/": { accessor: "canary" } } },
         "GET sys/auth": listAuthMounts("approle", "VaultPki"),
-        "GET sys/policies/acl": listing("default"),
+        "GET sys/policies/acl/issue": { data: { policy: "" } },
         "GET pki/roles": listing("server"),
-        "GET pki/roles/server": { data: { allow_any_name: false } },
+        "GET pki/roles/server": { data: { allow_any_name: false, allowed_domains: ["apps.example.org"] } },
         "GET auth/approle/role": listing("signer"),
         "GET auth/approle/role/Signer": { data: { bind_secret_id: true } },
         "GET auth/approle/role/Signer/role-id": { data: { role_id: "id" } },
         [SECRET_IDS]: listing("new"),
     };
-    const added = { "GET auth/approle/role": listing("signer", "drill") };
-    const restored = { ...added, "GET sys/policies/acl": listing("default", "pki-drill") };
+    const addAppRole = (policy: string): Script => ({
+        "GET auth/approle/role": listing("signer", "drill"),
+        "GET auth/approle/role/drill": { data: { token_policies: [policy] } },
+    });
+    const [added, restored] = [addAppRole("theirs"), addAppRole("pki-drill")];
+    const addPkiRole = (domain: string, allow_any_name = false): Script => ({
+        "GET pki/roles": listing("server", "Server"),
+        "GET pki/roles/Server": { data: { allow_any_name, allowed_domains: [domain] } },
+    });
+    const ISSUES = /^attention\nThe role pki\/roles\/Server, which issues/;
     const IS_FAULT = /^attention\nThe AppRole auth\/approle\/role\/drill is not in the program\.$/;
 
     test.each<[string, keyof typeof mounts, Script, RegExp]>([
@@ -255,7 +297,11 @@ describe("VaultPki", () => {
         [
             "a widened PKI role",
             "own",
-            { "GET pki/roles/server": { data: { allow_any_name: true } } },
+            {
+                "GET pki/roles/server": {
+                    data: { allow_any_name: true, allowed_domains: ["apps.example.org"] },
+                },
+            },
             /^attention\n.*has true instead of false in allow_any_name/,
         ],
         [
@@ -266,15 +312,27 @@ describe("VaultPki", () => {
         ],
         ["an added AppRole", "own", added, IS_FAULT],
         ["an added AppRole", "retained", added, /^ok\n.*\n\+ The AppRole .*drill/],
-        ["an added AppRole", "shared", added, AS_DEPLOYED],
+        ["an added AppRole", "shared", added, /^ok\n.*\n\+ The AppRole .*drill/],
+        ["an AppRole with the component's policy", "shared", addAppRole("issue"), IS_FAULT],
         ["a restored AppRole", "retained", restored, IS_FAULT],
         ["a restored AppRole", "shared", restored, IS_FAULT],
         [
-            "policies that are not found",
-            "shared",
-            { ...added, "GET sys/policies/acl": refuse(404) },
-            /^unknown/,
+            "a deleted AppRole",
+            "own",
+            {
+                "GET auth/approle/role/Signer": refuse(404),
+                [SECRET_IDS]: refuse(400),
+                "GET auth/approle/role": refuse(404),
+            },
+            /^attention\nThe role auth\/approle\/role\/Signer was deleted\.$/,
         ],
+        [
+            "deleted mounts",
+            "own",
+            { "GET sys/mounts": { data: {} } },
+            /^attention\nThe mount canary was deleted/,
+        ],
+        ["deleted mounts", "shared", { "GET sys/mounts": { data: {} } }, /^unknown\n.*another cluster/],
         [
             "a restored auth method",
             "own",
@@ -283,11 +341,15 @@ describe("VaultPki", () => {
         ],
         ["auth methods that are not found", "own", { "GET sys/auth": refuse(404) }, /^unknown/],
         [
-            "an added PKI role",
+            "a PKI role for other names",
             "own",
-            { "GET pki/roles": listing("server", "Server") },
-            /^ok\n.*\n\+ .*pki\/roles\/Server/,
+            addPkiRole("shopapps.example.org"),
+            /^ok\n.*\n\+ .*roles\/Server/,
         ],
+        ["a PKI role for any name", "own", addPkiRole("example.net", true), ISSUES],
+        ["a PKI role for a parent domain", "own", addPkiRole("example.org"), ISSUES],
+        ["a PKI role for a subdomain", "own", addPkiRole("a.apps.example.org"), ISSUES],
+        ["a PKI role with a glob", "own", addPkiRole("a*s.example.org"), ISSUES],
         [
             "a deleted mount",
             "own",
@@ -298,15 +360,10 @@ describe("VaultPki", () => {
             "former secret ids",
             "own",
             { [SECRET_IDS]: listing("b", "new", "a") },
-            /^ok\n.*\n\+ .*2 other secret ids than its newest\. Accessors: a, b\./,
+            /^attention\n.*accessor a\. .*accessor b\.$/,
         ],
         ["a lost secret id", "own", { [SECRET_IDS]: refuse(404) }, /^attention\nThe newest secret id/],
-        [
-            "denied secret ids",
-            "own",
-            { [SECRET_IDS]: refuse(403, "permission denied") },
-            /^ok\n.*\n\? The secret ids of Signer/,
-        ],
+        ["denied secret ids", "own", { [SECRET_IDS]: refuse(403, "permission denied") }, /^unknown/],
         ["malformed secret ids", "own", { [SECRET_IDS]: { data: {} } }, /^unknown/],
     ])("%s, if the auth method is %s", async (_title, mount, change, expected) => {
         const declared = [...children, ...mounts[mount]];

@@ -1,7 +1,7 @@
 /** Runs the checks of `portcullis status --live` so that no finding quotes a secret of the state. */
-import type { StateDetails } from "../../provider/engine/exported-state";
-import { checkLive, type LiveOptions } from "./live/check-live";
-import type { Finding, State } from "./report";
+import type { StateDetails } from "../../../provider/engine/exported-state";
+import { checkLive, type LiveOptions } from "./check-live";
+import type { Finding, State } from "../report";
 
 const MASKED_VERDICTS: Readonly<Record<State, string>> = {
     ok: "passed",
