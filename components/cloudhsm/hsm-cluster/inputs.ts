@@ -7,6 +7,7 @@ import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { readLastOutputs } from "../../shared/state/read-state";
 import { assumeDeployedSubnets, findDestructiveChanges, placeHsms, readDeployedSubnets } from "./deployed";
+import { assertHsmsCurrent } from "./live-hsms";
 import type { ClusterPlan } from "./plan";
 import { defaultKeyStoreName, PASSWORD_REMEDY, type ClusterSettings } from "./schema";
 import { findUnsentPassword } from "./sent-password";
@@ -48,6 +49,7 @@ export function checkClusterInputs(
         await guard(() => {
             throwIfFailures("HsmCluster", name, failures);
         });
+        await guard(() => assertHsmsCurrent(context, plan, isProtected, deployedChildren));
         if (keyStore !== undefined && keyStore.name === undefined) {
             await assertSafeRename(context, {
                 property: "customKeyStore.name",

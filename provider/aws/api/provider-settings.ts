@@ -32,7 +32,9 @@ const settingsSchema = z.object({
     sharedCredentialsFiles: listField(z.string()),
     assumeRoles: listField(roleSchema),
     assumeRoleWithWebIdentity: z.unknown(),
-    endpoints: listField(z.object({ autoscaling: textField, sts: textField })),
+    endpoints: listField(
+        z.object({ autoscaling: textField, sts: textField, cloudhsm: textField, cloudhsmv2: textField }),
+    ),
 });
 
 /** @param readSetting returns one of the provider's settings, by its name in Pulumi */
@@ -52,8 +54,14 @@ export async function connectAsProvider(
     const profileUrl = hasVariable ? undefined : readProfiles().get(profile)?.endpoint_url;
     const ownUrls = settings.endpoints
         .flatMap((block) => Object.entries(block))
-        .filter(([, url]) => url !== "");
-    const endpoints = { autoscaling: profileUrl, sts: profileUrl, ...Object.fromEntries(ownUrls) };
+        .filter(([, url]) => url !== "")
+        .map(([name, url]) => [name === "cloudhsmv2" ? "cloudhsm" : name, url] as const);
+    const endpoints = {
+        autoscaling: profileUrl,
+        sts: profileUrl,
+        cloudhsm: profileUrl,
+        ...Object.fromEntries(ownUrls),
+    };
     const connect = (credentials: Credentials | undefined) =>
         createAwsApi(region, {
             endpoints,

@@ -116,7 +116,13 @@ describe("a CloudHSM cluster on the real engine", function () {
                 });
             },
             directory: join(directory, "stack"),
-            config: { "aws:region": "eu-west-3", "hsm:kmsuserPassword": { secret: PASSWORD } },
+            config: {
+                "aws:region": "eu-west-3",
+                "aws:accessKey": "test",
+                "aws:secretKey": "test",
+                "aws:endpoints": JSON.stringify([{ cloudhsmv2: plane.address }]),
+                "hsm:kmsuserPassword": { secret: PASSWORD },
+            },
             environment: { PORTCULLIS_AWS_HOOK: plane.address },
         });
     });

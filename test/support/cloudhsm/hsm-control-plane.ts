@@ -12,6 +12,7 @@ import { readRequestPublicKey } from "../../../provider/pki/x509/request";
 import type { HookRequest } from "../../../tools/pulumi/plugins/aws/hook";
 
 const CLAIM = z.object({ ClusterId: z.string(), SignedCert: z.string(), TrustAnchor: z.string() });
+const QUERY = z.object({ Filters: z.object({ clusterIds: z.array(z.string()) }) });
 const STORE = z.object({ trustAnchorCertificate: z.string(), keyStorePassword: z.string() });
 
 export interface HsmControlPlane {
@@ -54,6 +55,10 @@ export async function startHsmControlPlane(folder: string): Promise<HsmControlPl
         state = "INITIALIZED";
         return { State: "INITIALIZE_IN_PROGRESS", StateMessage: "Cluster is initializing." };
     }
+    function describe(body: unknown): object {
+        const Hsms = [...hsms].map((HsmId) => ({ HsmId, State: "ACTIVE" }));
+        return { Clusters: QUERY.parse(body).Filters.clusterIds.map((ClusterId) => ({ ClusterId, Hsms })) };
+    }
     /** As the provider gives them: each only in its state. */
     const certificates = (): readonly object[] => {
         if (state === "UNINITIALIZED" && request !== undefined) return [{ clusterCsr: request }];
@@ -86,7 +91,8 @@ export async function startHsmControlPlane(folder: string): Promise<HsmControlPl
                 const target = incoming.headers["x-amz-target"];
                 const given: unknown = JSON.parse(body);
                 // The stand-in's hook posts nothing else.
-                const result = target === undefined ? answer(given as HookRequest) : initialize(given);
+                const operation = target === "BaldrApiService.DescribeClusters" ? describe : initialize;
+                const result = target === undefined ? answer(given as HookRequest) : operation(given);
                 response.setHeader("content-type", "application/x-amz-json-1.1");
                 response.end(JSON.stringify(result));
             })

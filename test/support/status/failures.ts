@@ -32,7 +32,12 @@ export function parseCall({ method = "", url = "", headers }: IncomingMessage, b
         new URLSearchParams(body).get("Action") ??
         REST_ACTIONS.find(([path]) => path.test(url))?.[1] ??
         url;
-    return { service, name: `${service}:${action}`, key: `${action} ${url} ${body}` };
+    // The HSMs themselves have the name under which CloudHSM's API is signed.
+    return {
+        service: service === "cloudhsm" ? "cloudhsmv2" : service,
+        name: `${service}:${action}`,
+        key: `${action} ${url} ${body}`,
+    };
 }
 
 const REST_ACTIONS = [

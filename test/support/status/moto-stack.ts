@@ -56,12 +56,16 @@ const BUCKET_POLICY = JSON.stringify({
 /** In the order of creation. */
 const CREATORS: Readonly<Record<string, Create>> = {
     SecurityGroup: async ({ id }, call) => ({ id: await createGroup(id, call) }),
-    Cluster: async ({ id }, call) => {
+    Cluster: async ({ id, hsmType, subnetIds }, call) => {
         // CloudHSM creates the group, with a rule between the HSMs.
         const GroupId = await createGroup(id, call);
         const rule = toPermission({ fromPort: 2223, toPort: 2225, referencedSecurityGroupId: GroupId });
         await call("ec2", "authorize_security_group_ingress", { GroupId, ...rule });
-        return { securityGroupId: GroupId };
+        const cluster = await call("cloudhsmv2", "create_cluster", {
+            HsmType: hsmType,
+            SubnetIds: subnetIds,
+        });
+        return { securityGroupId: GroupId, clusterId: pick(cluster, "Cluster", "ClusterId") };
     },
     SecurityGroupIngressRule: (rule, call) =>
         call("ec2", "authorize_security_group_ingress", {
@@ -142,7 +146,8 @@ const CREATORS: Readonly<Record<string, Create>> = {
 export async function deployToMoto(program: () => void, call: CallAws): Promise<readonly ExportedResource[]> {
     const { state, refusal, errors } = await simulate(new Map(), program);
     assert.deepEqual([refusal, errors], [undefined, []]);
-    const stored = [...state.values()];
+    // moto has no HSMs.
+    const stored = [...state.values()].filter(({ type }) => !type.endsWith(":Hsm"));
     const findParent = (urn: string, name: string) =>
         stored.findLast((other) => urn.includes(`${other.type}$`) && name.startsWith(`${other.name}-`));
     let json = JSON.stringify(
@@ -159,6 +164,7 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
                     ...(type.endsWith(":Permission") && { statementId: name }),
                     ...outputs,
                     ...(type.endsWith(":BucketPolicy") && { policy: BUCKET_POLICY }),
+                    hsmAddresses: undefined,
                 },
             };
         }),
@@ -170,7 +176,7 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
             ({ type }) => type.startsWith("aws:") && type.endsWith(`:${kind}`),
         )) {
             const created = z.record(z.string(), z.unknown()).parse(await create(outputs, call));
-            for (const name of ["id", "arn", "securityGroupId"]) {
+            for (const name of ["id", "arn", "securityGroupId", "clusterId"]) {
                 const value = created[name];
                 if (typeof value === "string") json = json.replaceAll(String(outputs[name]), value);
             }

@@ -2,13 +2,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { Group } from "@pulumi/aws/autoscaling/group";
-import { connectAsProvider } from "../../../../provider/aws/api/provider-settings";
 import { getMocks } from "../../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vault/nodes/launch-failure";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { ArnScope } from "../../../shared/iam-policies";
-import { readLastOutputs } from "../../../shared/state/read-state";
+import { connectAsProviderOf } from "../../../shared/state/connect-provider";
 import { inform, warn } from "../../../shared/warn";
 import type { ClusterContext } from "../context";
 import type { ClusterPlan } from "../plan";
@@ -128,12 +127,8 @@ async function explainFailure(
     query: LaunchQuery,
 ): Promise<string | undefined> {
     if (getMocks() !== undefined) return undefined;
-    const provider = group.getProvider("aws:autoscaling/group:Group");
-    return explainLaunchFailure(async () => {
-        const settings = provider && (await readLastOutputs(provider));
-        return connectAsProvider(
-            (name) => (settings === undefined ? pulumi.runtime.getConfig(`aws:${name}`) : settings[name]),
-            scope.region,
-        );
-    }, query);
+    return explainLaunchFailure(
+        () => connectAsProviderOf(group, "aws:autoscaling/group:Group", scope.region),
+        query,
+    );
 }

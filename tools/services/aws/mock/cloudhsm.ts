@@ -93,6 +93,12 @@ export function createCloudHsm(motoUrl: string, clusterCsr: string): MockCloudHs
         "cloudhsm:DeleteHsm"(call) {
             const { HsmId } = parseBody(call, z.object({ HsmId: z.string() }));
             const current = requireCluster();
+            if (!current.Hsms.some((hsm) => hsm.HsmId === HsmId))
+                return errorResponse(
+                    call,
+                    "CloudHsmResourceNotFoundException",
+                    "The cluster has no such HSM.",
+                );
             current.Hsms = current.Hsms.filter((hsm) => hsm.HsmId !== HsmId);
             return jsonResponse({ HsmId });
         },

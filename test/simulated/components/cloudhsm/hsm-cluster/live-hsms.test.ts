@@ -1,0 +1,59 @@
+/** An update that adds or deletes HSMs first compares them with the cluster's. */
+import { createServer } from "node:http";
+import { afterAll, beforeAll, expect, test } from "@jest/globals";
+import { Provider } from "@pulumi/aws/provider";
+import { listen } from "../../../../../emulators/shared/listening";
+import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
+import { makeHolders, type Holders } from "../../../../support/shared/holders";
+import { SimulatedStack } from "../../../../support/years/simulated-stack";
+import { LEAST } from "../../../../unit/components/cloudhsm/hsm-cluster/fixture";
+import { hideMocks } from "../../../../unit/components/shared/hide-mocks";
+
+let holders: Holders;
+let server: Awaited<ReturnType<typeof listen>>;
+let cluster: object;
+const deployed = new SimulatedStack({ skipPreview: true });
+
+const declare = (change: Partial<HsmClusterArgs>) => () => {
+    hideMocks();
+    const provider = new Provider("aws", {
+        region: "eu-west-3",
+        accessKey: "test",
+        secretKey: "test",
+        endpoints: [{ cloudhsmv2: `http://127.0.0.1:${server.port}` }],
+    });
+    const signed = { cluster: holders.alice.certificatePem, authority: holders.authorities.a.certificatePem };
+    const args = { ...LEAST, signed, activated: true, hsmCount: 3, ...change };
+    new HsmCluster("keys", args, { providers: [provider] });
+};
+
+beforeAll(async () => {
+    holders = await makeHolders();
+    server = await listen(
+        createServer((_request, response) => response.end(JSON.stringify({ Clusters: [cluster] }))),
+    );
+    expect((await deployed.up(declare({}))).error).toBeUndefined();
+});
+afterAll(() => server.close());
+
+async function update(change: Partial<HsmClusterArgs>, alter: (ids: string[]) => string[]) {
+    const hsms = deployed.state.resources.filter(({ type }) => type.endsWith(":Hsm"));
+    const Hsms = alter(hsms.map(({ id }) => id)).map((HsmId) => ({ HsmId, State: "ACTIVE" }));
+    cluster = { ClusterId: hsms[0]?.outputs.clusterId, Hsms };
+    const stack = Object.assign(new SimulatedStack({ skipPreview: true }), { state: deployed.state });
+    return (await stack.up(declare(change))).error;
+}
+const replaceLast = (ids: string[]) => [...ids.slice(0, -1), "hsm-new"];
+
+test.each<Partial<HsmClusterArgs>>([{ hsmCount: 2 }, { hsmCount: 4 }, { deletionProtection: false }])(
+    "%j is refused with a replaced or another HSM, and passes without",
+    async (change) => {
+        expect(await update(change, replaceLast)).toContain("Run `pulumi refresh`");
+        expect(await update(change, (ids) => [...ids, "hsm-new"])).toContain("--hsm-id hsm-new");
+        expect(await update(change, (ids) => ids)).toBeUndefined();
+    },
+);
+
+test("a change that leaves the HSMs alone is not held up", async () => {
+    expect(await update({ tags: { team: "keys" } }, replaceLast)).toBeUndefined();
+});
