@@ -1,5 +1,6 @@
 /** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081 and 0082). */
 import { toWarnings, type Message } from "../shared/access/result";
+import type { Declarations } from "../engine/declarations";
 import { OTHER_OUTSCALE_TYPES } from "../engine/engine-names";
 import { heldObjectError } from "../engine/held-objects";
 import { hasUnknown, isKnown } from "../engine/inputs";
@@ -27,6 +28,7 @@ export interface Takeover<Inputs> {
         inputs: PlannedInputs<Inputs>,
         read: ReadAccount,
         now: Date,
+        declared: Declarations,
     ) => Promise<Message | undefined>;
 }
 
@@ -48,7 +50,12 @@ export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs
                 // The cast is safe: nothing is unknown.
                 await assertNotHeld(() => read((api) => findId(inputs as Inputs, api)), context);
             }
-            const warning = await review?.(inputs, warnIfDenied(read, context), context.now());
+            const warning = await review?.(
+                inputs,
+                warnIfDenied(read, context),
+                context.now(),
+                context.declared,
+            );
             return { ...result, warning: warning ?? result.warning };
         },
     };

@@ -6,7 +6,13 @@ import {
     withoutAuthority,
     type ApiRule,
 } from "../../../provider/outscale/lockout/account-access";
-import type { AccessRule } from "../../../provider/outscale/lockout/access-decision";
+import { ANY_IPV4 } from "../../../provider/shared/ranges";
+import {
+    decideAccess,
+    type AccessDecision,
+    type AccessRule,
+    type Identity,
+} from "../../../provider/outscale/lockout/access-decision";
 import type { ApiAccessPolicy, Ca } from "../../../provider/outscale/api/objects";
 import { describeRule, type ProtectedIdentity } from "../../../provider/outscale/lockout/protection";
 import { explainKeys } from "./keys";
@@ -51,6 +57,19 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
         ({ CaId }) =>
             getAuthority(CaId).certificatePem === undefined && findRulesNamingCa(rules, CaId).length > 0,
     );
+    // A trusted session waives a rule's certificate, but not its addresses.
+    const waived = (snapshot.policy?.RequireTrustedEnv === true ? rules : []).map((rule) => ({
+        ...rule,
+        authorities: [],
+        ipRanges:
+            rule.authorities.length > 0 && rule.ipRanges.length === 0 ? [ANY_IPV4, "::/0"] : rule.ipRanges,
+    }));
+    const applySession = ({ verdict, by }: Pick<AccessDecision, "verdict" | "by">, identity: Identity) => {
+        const inSession = verdict === "refused" ? decideAccess(waived, identity, at).by : [];
+        return inSession.length > by.length
+            ? { verdict: "sessionOnly" as const, by: inSession }
+            : { verdict, by };
+    };
     return {
         version: 1,
         source: snapshot.source,
@@ -59,8 +78,7 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
             name: identity.name,
             sourceIp: identity.sourceIp ?? null,
             certificate: summariseCertificatePem(identity.certificatePem),
-            verdict: decision.verdict,
-            by: decision.by,
+            ...applySession(decision, identity),
         })),
         rules: rules.map((rule, index) => ({
             id: rule.id,

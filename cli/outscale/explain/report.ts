@@ -71,8 +71,11 @@ export interface IdentityReport {
     readonly sourceIp: string | null;
     /** The client certificate that the identity presents, or null for none. */
     readonly certificate: CertificateSummary | null;
-    /** `admitted` only if every address of the identity is admitted. */
-    readonly verdict: Verdict;
+    /**
+     * `admitted` only if every address of the identity is admitted. `sessionOnly` if rules that refuse its certificate,
+     * or the lack of one, admit it in the trusted session: for all calls that do not manage access.
+     */
+    readonly verdict: Verdict | "sessionOnly";
     /** Ids of the rules that admit the identity from all or some of its addresses. */
     readonly by: readonly string[];
 }

@@ -257,7 +257,8 @@ export interface AccountMfaArgs extends LockoutArgs {
      * account is changed, and already by a preview with credentials. Cannot be combined with `backupIpRanges`,
      * `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy relaxes the policy first.
      * Removing this argument relaxes the policy at the end of that deployment, so wait for the next deployment to add
-     * rules without a certificate, or keys that never expire. Default: off.
+     * rules without a certificate, or keys that never expire. Default: off, and an account whose session was turned on
+     * elsewhere is refused.
      */
     trustedSession?: TrustedSessionArgs;
     /** Whether `destroy` and removing the component are refused. Either would open the account again. Default: true. */

@@ -5,7 +5,7 @@ import { ApiAccessPlan } from "../../../provider/outscale/classes/api-access-pla
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
 import type { ProtectedIdentityArgs, SharedArgs } from "../../../provider/outscale/classes/shared";
 import type { ReadChildren } from "../../shared/state/find-deployment";
-import { describePendingSession } from "./outputs/pending-session";
+import { describePendingSession, isSessionDeployed } from "./outputs/pending-session";
 import { buildProtectedIdentities } from "./clients";
 import { HIDE_DIFFS } from "./options";
 import { withHints, type HintArgs } from "./hints";
@@ -81,10 +81,15 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
         credentials === undefined
             ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
             : undefined;
-    const session = canRunProviders()
-        ? readChildren().then((children) => describePendingSession(args, children))
-        : undefined;
-    const planHints = { ...hints, plan: { ...buildPlanHints(args, managedRules), keylessClients, session } };
+    const deployed = canRunProviders() ? readChildren() : undefined;
+    const sessionHints = {
+        session: deployed?.then((children) => describePendingSession(args, children)),
+        hadSession: deployed?.then(isSessionDeployed),
+    };
+    const planHints = {
+        ...hints,
+        plan: { ...buildPlanHints(args, managedRules), keylessClients, ...sessionHints },
+    };
     const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), {
         parent,
         ...HIDE_DIFFS,
@@ -99,10 +104,6 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
         certificateList: pulumi.output<unknown>(Reflect.get(resource, "certificateList")),
     };
 }
-
-const SESSION_FOOTNOTE =
-    "In the trusted session, only calls that manage access need a certificate.\n" +
-    "For all others, any access key is enough, from the addresses above.";
 
 function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRule[]): object {
     return {
@@ -121,6 +122,5 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         inUse: args.inUse,
         allowLockout: args.allowLockout,
         hasSession: args.trustedSession !== undefined,
-        footnote: args.trustedSession && SESSION_FOOTNOTE,
     };
 }

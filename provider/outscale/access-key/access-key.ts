@@ -9,7 +9,13 @@ import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
-import { refuseRevivalOnAdoption, refuseUnpreviewedRevival, releaseKey, warnOfRevival } from "./adoption";
+import {
+    refuseExcessiveExtension,
+    refuseRevivalOnAdoption,
+    refuseUnpreviewedRevival,
+    releaseKey,
+    warnOfRevival,
+} from "./adoption";
 import { checkAccessKey, accessKeySchema, findUnboundedKeyFailures, type AccessKeyInputs } from "./inputs";
 import {
     canRemovePreviousKey,
@@ -258,6 +264,7 @@ async function reconcileKey(
     if (hasSameSettings(liveKey, nextState)) return nextState;
     // To "revive" a key is to extend or reactivate it. An adopted key is only revived if the preview showed that.
     if (originalSettings !== undefined) refuseUnpreviewedRevival(accessKeyId, liveKey, state, nextState);
+    await refuseExcessiveExtension(api, liveKey, nextState.expirationDate, now);
     await updateKey(api, liveKey, nextState, now);
     return nextState;
 }
@@ -317,6 +324,7 @@ async function adoptKey(
     refuseRevivalOnAdoption(accessKeyId, liveKey, state, now);
     const adopted = { ...state, found: pickSettings(liveKey) };
     if (hasSameSettings(liveKey, state)) return adopted;
+    await refuseExcessiveExtension(api, liveKey, state.expirationDate, now);
     try {
         await updateKey(api, liveKey, state, now);
     } catch (error) {

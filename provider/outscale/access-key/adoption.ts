@@ -8,7 +8,8 @@ import { PortcullisError } from "../../shared/errors";
 import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
 import type { OutscaleApi } from "../api/client";
-import { readPolicy } from "../policy/account-record";
+import { readPolicy, readPolicyForPlan } from "../policy/account-record";
+import { assertWithinMaximum } from "../policy/limits";
 import { isExpirationAllowed } from "../policy/trusted-session";
 import {
     hasKeyExpired,
@@ -107,6 +108,22 @@ export function refuseUnpreviewedRevival(
     });
 }
 
+/** Throws if a later date would let the key outlive the maximum in the account's policy. */
+export async function refuseExcessiveExtension(
+    api: OutscaleApi,
+    live: OwnedKey,
+    expirationDate: string | undefined,
+    now: Date,
+): Promise<void> {
+    if (getExpiryMs({ ...live, expirationDate }) <= getExpiryMs(live)) return;
+    assertWithinMaximum(
+        `extend the access key ${live.accessKeyId}`,
+        expirationDate,
+        await readPolicy(api),
+        now,
+    );
+}
+
 /** Returns a warning if a key that no longer works would work again. Somebody may have ended it on purpose. */
 export function warnOfRevival(
     accessKeyId: string,
@@ -166,18 +183,26 @@ export function describeSettings({ state, expirationDate }: KeySettings): string
 }
 
 export const keyTakeover: Takeover<AccessKeyInputs> = {
-    async review(inputs, read, now) {
-        if (!isKnown<AccessKeyInputs>(inputs) || inputs.adoptId === undefined) return undefined;
+    async review(inputs, read, now, declared) {
+        if (!isKnown<AccessKeyInputs>(inputs)) return undefined;
         const { adoptId, userName, state } = inputs;
+        const expirationDate = computeExpirationDate(inputs, formatApiDate(now));
+        if (adoptId === undefined) {
+            // The update may raise the limit first. Creating the key checks it again.
+            if (declared.list("outscale:ApiAccessPolicy").length > 0) return undefined;
+            const policy = await read((api) => readPolicyForPlan(api, declared.isDeployment));
+            if (policy) assertWithinMaximum("create an access key", expirationDate, policy, now);
+            return undefined;
+        }
         const keys = await read((api) => listKeysIfUserExists(api, userName));
         const live = keys?.find(({ accessKeyId }) => accessKeyId === adoptId);
         if (live === undefined) return undefined;
-        const declared = { state, ...optionalExpiration(computeExpirationDate(inputs, formatApiDate(now))) };
-        refuseRevivalOnAdoption(adoptId, live, declared, now);
+        const planned = { state, ...optionalExpiration(expirationDate) };
+        refuseRevivalOnAdoption(adoptId, live, planned, now);
         const changes = [
             ...(live.state === state ? [] : ["deactivates it"]),
-            ...(getExpiryMs(declared) < getExpiryMs(live) ? ["shortens its life"] : []),
-            ...(getExpiryMs(declared) > getExpiryMs(live) ? ["extends its life"] : []),
+            ...(getExpiryMs(planned) < getExpiryMs(live) ? ["shortens its life"] : []),
+            ...(getExpiryMs(planned) > getExpiryMs(live) ? ["extends its life"] : []),
         ];
         if (changes.length === 0) return undefined;
         const warning = `Adopting the access key ${adoptId} ${changes.join(" and ")}. Now: ${describeSettings(live)}.`;

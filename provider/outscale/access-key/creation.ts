@@ -7,6 +7,8 @@ import { computeExpirationDate } from "./timing";
 import { createKey, findKeyFailure, listUserKeys, removeKey, updateKey } from "./account-keys";
 import { createOnce, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration } from "../dates";
+import { readPolicy } from "../policy/account-record";
+import { assertWithinMaximum } from "../policy/limits";
 
 /**
  * Creates a key with a temporary ("pending") tag, and sets the final tag once a test call has succeeded. Other keys
@@ -34,6 +36,7 @@ export async function createVerifiedKey(
         const now = context.now();
         const since = formatApiDate(now);
         const expirationDate = computeExpirationDate(inputs, since);
+        assertWithinMaximum("create an access key", expirationDate, await readPolicy(api), now);
         const { AccessKeyId: accessKeyId, SecretKey: secretKey } = await createOnce({
             create: () => createKey(api, userName, { tag: pendingTag, expirationDate }),
             // After a lost response, the key's secret is unknown. Remove the key, so that another is created.

@@ -18,10 +18,9 @@ import {
     setExpiration,
     type OwnedKey,
 } from "./account-keys";
-import { describeLeftKey, findRevivals, HOW_TO_CHANGE_DATE } from "./adoption";
+import { describeLeftKey, findRevivals, HOW_TO_CHANGE_DATE, refuseExcessiveExtension } from "./adoption";
 import { readPolicy, type AccountRecord } from "../policy/account-record";
 import { readAccess } from "../lockout/account-access";
-import { apiAccessPolicy } from "../policy/api-access-policy";
 import { AnswerLost, type OutscaleApi } from "../api/client";
 import { formatApiDate, parseApiDate, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
@@ -32,9 +31,7 @@ import {
     findBlockingKeys,
     findBlockingRules,
     isExpirationAllowed,
-    isSamePolicy,
     type BlockingKey,
-    type Policy,
 } from "../policy/trusted-session";
 import { toWarnings } from "../../shared/access/result";
 import { nameArgument } from "../../shared/text/naming";
@@ -114,13 +111,8 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
             const date = originalKey.expirationDate;
             if (isSameInstant(date, appliedDate) || wouldExpireProviderKeySoon(api, key, date, now))
                 return [];
-            if (isExpirationAllowed(date, maxAccessKeyExpirationSeconds, now))
-                return findRevivals(key, { ...key, expirationDate: date }).length > 0 ? [] : [{ key, date }];
-            // A maximum of 0 means no limit, so this call only checks that the original date is not in the past.
-            const isBlockedOnlyByPolicy = isExpirationAllowed(date, 0, now);
-            if (isBlockedOnlyByPolicy && isPolicyOrphaned(policy, state, context))
-                throw orphanedPolicyError();
-            return [];
+            if (!isExpirationAllowed(date, maxAccessKeyExpirationSeconds, now)) return [];
+            return findRevivals(key, { ...key, expirationDate: date }).length > 0 ? [] : [{ key, date }];
         });
         const toRestore = restorable.filter(
             ({ key, date }) => !isRestoredByOtherAudit(otherAudits, key.accessKeyId, date),
@@ -145,30 +137,6 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
 };
 
 const RESOURCE_ID = "keys";
-
-/**
- * Checks whether the account's policy has changed although no resource declares a policy. That happens when a
- * deployment is interrupted after it changes the policy.
- */
-function isPolicyOrphaned(
-    policy: Policy,
-    { found }: Pick<KeyAuditState, "found">,
-    { declared }: Context<OutscaleApi>,
-): boolean {
-    return !isSamePolicy(policy, found.policy) && declared.list(apiAccessPolicy.token).length === 0;
-}
-
-function orphanedPolicyError(): PortcullisError {
-    return new PortcullisError({
-        code: "AmbiguousMatch",
-        problem:
-            "Refused to delete the audit, which has the record of the original API access policy: the policy has " +
-            "changed since, and this program does not declare the new one.",
-        remedy:
-            "If a deployment that sets the policy was interrupted, run that program again until it completes, then this " +
-            "program. Otherwise declare the policy, or reset it. This change was not made.",
-    });
-}
 
 /**
  * Checks whether another KeyAudit now manages this key's expiration date, and so will restore the date later. Throws if
@@ -213,6 +181,7 @@ async function applyKeyChanges(
     for (const id of inputs.remove) refuseIfProviderKey(api, id, "delete");
     const plannedDates = planExpirationDates(api, keys, inputs, lastState, now);
     const changedDates = plannedDates.filter(({ key, date }) => !isSameInstant(key.expirationDate, date));
+    for (const { key, date } of changedDates) await refuseExcessiveExtension(api, key, date, now);
     const keysToRemove = keys.filter(({ accessKeyId }) => inputs.remove.includes(accessKeyId));
     // Forget a key that has ended and left `expire`: there is nothing to restore, or to report.
     const isTracked = (id: string): boolean =>

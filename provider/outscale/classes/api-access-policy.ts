@@ -43,7 +43,8 @@ export interface ApiAccessPolicyArgs {
  * A stricter policy has preconditions. Every key of root and of every EIM user must expire within the maximum lifetime.
  * The provider's own key must stay valid for at least 7 more days. For a trusted session, every access rule must also
  * name a CA, and a call with the client certificate must succeed. If a precondition fails, nothing is changed, and a
- * `Lockout` error lists every blocking key and rule. Destroying the resource restores the original policy.
+ * `Lockout` error lists every blocking key and rule. Destroying the resource restores the original value of each
+ * setting, unless somebody else has changed that setting since.
  */
 export class ApiAccessPolicy extends DynamicResource {
     /** The account's maximum key lifetime, if any. If `onlyRelax` left a looser one, the declared value. */

@@ -25,6 +25,8 @@ import {
     toDefaultRule,
     type ComparedRule,
 } from "../plan/planned-rules";
+import type { Policy } from "../policy/trusted-session";
+import { UNREAD_POLICY } from "../policy/undeclared-session";
 import { matchesCriteria, toApiRule, type RecordedRule } from "../rule/recorded-rule";
 import { isSameApiRule } from "../rule/rule-criteria";
 import { readPlanList, type StoredPlan } from "../upgrade-state";
@@ -36,6 +38,8 @@ import { nameArgument } from "../../shared/text/naming";
 export interface LiveAccount {
     readonly rules: readonly ApiRule[];
     readonly cas: readonly Ca[];
+    /** Undefined in a preview that may not read it. */
+    readonly policy: Policy | undefined;
 }
 
 /** Data from the check of ApiAccessPlan, the child resource that validates the rules before any is changed. */
@@ -84,6 +88,7 @@ export function describeAccessChange(
         account,
         unknown: [
             ...(isUnsure ? ["the account's live rules, which could not be read"] : []),
+            ...(live !== undefined && live.policy === undefined ? [UNREAD_POLICY] : []),
             ...(table.unknown ?? []),
         ],
         notes: [...(table.notes ?? []), ...(footnote === undefined ? [] : [footnote])],

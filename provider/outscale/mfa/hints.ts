@@ -56,7 +56,8 @@ const planHintsSchema = z.object({
     allowLockout: z.string().optional().catch(undefined),
     /** Whether the program has `trustedSession`. */
     hasSession: z.boolean().optional(),
-    footnote: z.string().optional(),
+    /** Whether the component's own trusted session is deployed. */
+    hadSession: z.boolean().optional(),
     /** The trusted session that this update turns on, unless a part of it is unknown. */
     session: sessionSchema.optional().catch(undefined),
 });

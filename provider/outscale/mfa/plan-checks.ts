@@ -13,6 +13,7 @@ type Failures = readonly CheckFailure[];
 
 /** Only the first check that fails is reported, since the later ones may just follow from it. */
 const CHECKS = [
+    checkUndeclaredSession,
     checkKeptRules,
     checkRemovedHolders,
     checkPulumiAccess,
@@ -53,6 +54,10 @@ function checkKeptRules({ checked, hints, live, oldInputs, now, protectedByDefau
     });
     const isSame = rules.every((rule, index) => rule === asArray(checked.rules)[index]);
     return isSame ? [] : validatePlan({ ...checked, rules }, now, protectedByDefault).failures;
+}
+
+function checkUndeclaredSession({ undeclaredSession }: PlanFacts): Failures {
+    return undeclaredSession;
 }
 
 function checkPulumiAccess({ ownAccess: { failure } }: PlanFacts): Failures {

@@ -18,6 +18,8 @@ import { isRefusedByRules, type OutscaleApi } from "../api/client";
 import { NO_EVIDENCE } from "../binding/evidence";
 import { runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
+import { readPolicyForPlan } from "../policy/account-record";
+import { findUndeclaredSession } from "../policy/undeclared-session";
 import { READ_CACHE_MS } from "../read-cache";
 import { getRunState, listRunCertificates } from "../run-state";
 import { holderSchema, type Holder } from "../plan/access-summary";
@@ -55,7 +57,12 @@ export interface DeclaredPlan {
 export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
     readonly ownAccess: OwnAccess;
     readonly sessionObstacles: readonly string[];
+    readonly undeclaredSession: readonly CheckFailure[];
 }
+
+const SESSION_FOOTNOTE =
+    "In the trusted session, only calls that manage access need a certificate.\n" +
+    "For all others, any access key is enough, from the addresses above.";
 
 const retiredSchema = z.object({ restores: z.array(recordedRuleSchema) });
 
@@ -101,6 +108,9 @@ export async function gatherFacts(
     const lastRules = toCertificateRules(last?.rules);
     const isNarrowedUnasked = hints.onlyClients === undefined && (plan.stored?.onlyClients ?? null) === null;
     const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
+    // The session of an ApiAccessPolicy beside the component outlasts the update too.
+    const hasSession =
+        hints.hasSession === true || (live?.policy?.requireTrustedEnv === true && !hints.hadSession);
     return {
         ...plan,
         renewed,
@@ -109,6 +119,9 @@ export async function gatherFacts(
             hints.session && live && otherRules
                 ? await findSessionObstacles(hints.session, otherRules, { ...context, client: live.api })
                 : [],
+        undeclaredSession: hints.hasSession
+            ? []
+            : await findUndeclaredSession(live?.policy, context, `${plan.component}-policy`),
         deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
         isOffline: getRunState(context).isOffline,
@@ -118,7 +131,7 @@ export async function gatherFacts(
             ...(isNarrowedUnasked ? findUnlistedNames(certificates, lastRules, checked.protect, now) : []),
         ],
         account: describeAccount(context),
-        footnote: joinNotes(formatOperatorNote(checked, now), hints.footnote),
+        footnote: joinNotes(formatOperatorNote(checked, now), hasSession ? SESSION_FOOTNOTE : undefined),
         now,
     };
 }
@@ -131,7 +144,7 @@ function isLeftAlone(rule: ApiRule, { defaultRules, knownRules }: PlanHints, own
 }
 
 /**
- * Reads the account's rules and certificate authorities. Returns undefined if the account is unreachable. If the rules
+ * Reads the account's rules, CAs and policy. Returns undefined if the account is unreachable. If the rules
  * refuse the call, a preview fails, unless the deployment may present a renewed certificate.
  */
 function readAccount(
@@ -149,7 +162,8 @@ function readAccount(
             const options = { maxAgeMs: READ_CACHE_MS };
             const { ApiAccessRules } = await api.call("ReadApiAccessRules", {}, options);
             const { Cas } = await api.call("ReadCas", {}, options);
-            return { rules: ApiAccessRules, cas: Cas, api };
+            const policy = await readPolicyForPlan(api, online.declared.isDeployment);
+            return { rules: ApiAccessRules, cas: Cas, policy, api };
         } catch (error) {
             const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;

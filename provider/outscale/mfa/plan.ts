@@ -8,7 +8,7 @@ import {
     type ResourceType,
     type UncheckedInputs,
 } from "../../engine/resource";
-import type { ApiContext } from "../lockout/account-access";
+import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import {
     apiAccessPlan,
     checkDeclaredPlan,
@@ -20,9 +20,11 @@ import { toWarnings, type Message } from "../../shared/access/result";
 import { CONFIRMED_LOCKOUT, MAX_NAMES } from "../../shared/access/table";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { describeAccount, lookUpAccount } from "../binding/account-heading";
-import type { OutscaleApi } from "../api/client";
-import { connectIfPossible } from "../binding/online";
+import { isRefusedByRules, type OutscaleApi } from "../api/client";
+import { connectIfPossible, runIfOnline } from "../binding/online";
 import { chooseAccountIdToRecord, isRealAccountId } from "../binding/verify-account";
+import { readPolicyForPlan } from "../policy/account-record";
+import { findUndeclaredSession } from "../policy/undeclared-session";
 import { getRunState } from "../run-state";
 import { formatAdditions } from "./access-change";
 import { getComponentRun, initComponentRun, listRuleIds } from "./component-run";
@@ -96,15 +98,29 @@ function withRegion(
     return isRealAccountId(accountId) ? { ...inputs, location: { accountId, region } } : inputs;
 }
 
-/** Checks a plan that a program declares without AccountMfa, and names the account if it prints a table. */
+/** Checks a plan that a program declares without AccountMfa, and reads the account if it prints a table. */
 async function checkPlainPlan(
     inputs: UncheckedInputs,
     oldInputs: UncheckedInputs,
     context: ApiContext,
 ): Promise<CheckResult<AccountMfaPlanInputs>> {
     const { note = [], ...result } = checkDeclaredPlan(inputs, context.now(), oldInputs);
-    if (note.some((message) => typeof message !== "string"))
-        await lookUpAccount(context, [inputs, oldInputs].flatMap(parseClientCertificates));
+    if (note.some((message) => typeof message !== "string")) {
+        const clientCertificates = [inputs, oldInputs].flatMap(parseClientCertificates);
+        await lookUpAccount(context, clientCertificates);
+        const policy = await runIfOnline(context, ({ client, declared }) =>
+            readPolicyForPlan(
+                withFallbackCertificates(client, { clientCertificates }),
+                declared.isDeployment,
+            ).catch((error: unknown) => {
+                // The resources that need the account explain why its rules refuse Pulumi.
+                if (isRefusedByRules(error)) return undefined;
+                throw error;
+            }),
+        );
+        const failures = await findUndeclaredSession(policy, context);
+        if (failures.length > 0) return { ...result, failures };
+    }
     const nameAccount = (message: Message): Message =>
         typeof message === "string" ? message : { ...message, account: describeAccount(context) };
     return { ...result, note: note.map(nameAccount) };

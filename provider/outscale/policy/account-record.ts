@@ -2,6 +2,8 @@
 import { z } from "zod";
 import type { OwnedKey } from "../access-key/account-keys";
 import type { CallOptions, OutscaleApi } from "../api/client";
+import { isPermissionDenied } from "../api/errors";
+import { READ_CACHE_MS } from "../read-cache";
 import type { Policy } from "./trusted-session";
 
 export const ownedKeySchema = z.object({
@@ -34,4 +36,12 @@ export async function readPolicy(api: OutscaleApi, options: CallOptions = {}): P
         maxAccessKeyExpirationSeconds: MaxAccessKeyExpirationSeconds,
         requireTrustedEnv: RequireTrustedEnv,
     };
+}
+
+/** Returns undefined if a preview may not read the policy: previews often run with a key that has fewer rights. */
+export function readPolicyForPlan(api: OutscaleApi, isDeployment: boolean): Promise<Policy | undefined> {
+    return readPolicy(api, { maxAgeMs: READ_CACHE_MS }).catch((error: unknown) => {
+        if (isDeployment || !isPermissionDenied(error)) throw error;
+        return undefined;
+    });
 }

@@ -34,9 +34,11 @@ import {
     isStricter,
     combineLoosest,
     isSamePolicy,
+    undoPolicy,
     type BlockingKey,
     type Policy,
 } from "./trusted-session";
+import { toWarnings } from "../../shared/access/result";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
 const schema = z.object({
@@ -64,6 +66,8 @@ export type ApiAccessPolicyInputs = Readonly<z.output<typeof schema>>;
 export interface ApiAccessPolicyState extends ApiAccessPolicyInputs {
     /** The original policy, as this resource found it on the account. `delete` restores it. */
     readonly found: Policy;
+    /** The policy that this resource set. Present only after a refresh that found another. */
+    readonly applied?: Policy | undefined;
 }
 
 /** Every account always has exactly one policy, so `create` modifies that policy and `delete` restores the original. */
@@ -107,7 +111,8 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
         const livePolicy = await readPolicy(api, { maxAgeMs: READ_CACHE_MS });
         // With `onlyRelax`, a live policy that is no stricter than the declared one is not drift.
         if (state.onlyRelax && !isStricter(livePolicy, toPolicy(state))) return { id, state };
-        const { maxAccessKeyExpiration: _recordedLimit, ...rest } = state;
+        const { maxAccessKeyExpiration: _recordedLimit, applied = toPolicy(state), ...kept } = state;
+        const rest = isSamePolicy(applied, livePolicy) ? kept : { ...kept, applied };
         const limit = toMaxExpirationDuration(livePolicy.maxAccessKeyExpirationSeconds);
         const limitField = limit === undefined ? {} : { maxAccessKeyExpiration: limit };
         return { id, state: { ...rest, ...limitField, requireTrustedEnv: livePolicy.requireTrustedEnv } };
@@ -126,7 +131,7 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
         const api = getApiForDeletion(context, state);
         // If the program declares the policy under another name, that resource takes over restoring the original.
         const [otherResource] = listEnforcingPolicies(context);
-        if (otherResource === undefined) return applyPolicy(state.found, state, api, context);
+        if (otherResource === undefined) return restorePolicy(state, api, context);
         const otherKnowsOriginal =
             otherResource.record !== undefined && isSamePolicy(otherResource.record.policy, state.found);
         if (otherKnowsOriginal || isSamePolicy(state.found, await readPolicy(api))) return;
@@ -135,6 +140,19 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
         throw notRestoredError("The API access policy", conflict);
     },
 };
+
+/** Puts back the original value of each setting, unless somebody else has changed that setting since. */
+async function restorePolicy(
+    state: ApiAccessPolicyState,
+    api: OutscaleApi,
+    context: Context<OutscaleApi>,
+): Promise<void> {
+    const restored = undoPolicy(state.found, state.applied ?? toPolicy(state), await readPolicy(api));
+    await applyPolicy(restored, state, api, context);
+    if (isSamePolicy(restored, state.found)) return;
+    const text = `The API access policy keeps what was changed outside this stack. Now: ${formatPolicy(restored)}. Originally: ${formatPolicy(state.found)}.`;
+    context.log?.(toWarnings([text]));
+}
 
 export const policyTakeover: Takeover<ApiAccessPolicyInputs> = {
     async review({ maxAccessKeyExpiration, requireTrustedEnv }, read) {

@@ -114,6 +114,25 @@ export function combineLoosest(left: Policy, right: Policy): Policy {
     };
 }
 
+/** Returns `live` with the `original` value of each setting that is still as `applied`. */
+export function undoPolicy(original: Policy, applied: Policy, live: Policy): Policy {
+    const undo = <Key extends keyof Policy>(key: Key) => (live[key] === applied[key] ? original : live)[key];
+    const [requireTrustedEnv, seconds] = [undo("requireTrustedEnv"), undo("maxAccessKeyExpirationSeconds")];
+    // A trusted session that stays needs a maximum.
+    const keepsMaximum = requireTrustedEnv && seconds === 0;
+    return {
+        requireTrustedEnv,
+        maxAccessKeyExpirationSeconds: keepsMaximum ? live.maxAccessKeyExpirationSeconds : seconds,
+    };
+}
+
+export const SESSION_EFFECT = "an access key alone works for all calls that do not manage access";
+
+/** Completes "To turn it off, …". The maximum lifetime stays as it is. */
+export function formatSessionEnding({ maxAccessKeyExpirationSeconds: seconds }: Policy): string {
+    return `call OUTSCALE's \`UpdateApiAccessPolicy\` with \`RequireTrustedEnv\` false and \`MaxAccessKeyExpirationSeconds\` ${seconds}`;
+}
+
 export function isSamePolicy(left: Policy, right: Policy): boolean {
     return (
         left.requireTrustedEnv === right.requireTrustedEnv &&

@@ -19,6 +19,7 @@ import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { getProtectedForDeletion, getProtectedIdentities } from "../lockout/protected-identities";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
+import { assertRestorable } from "../policy/limits";
 import { READ_CACHE_MS } from "../read-cache";
 import {
     toCriteria,
@@ -190,6 +191,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
             const widens = findWidenedCriteria(toCriteria(live), state.found).length > 0;
             const isRestored = !widens || !context.declared.hasProgram;
             const protection = { previous: protectedCallers, current: protectedCallers, isUndeclared: true };
+            if (isRestored && widens) await assertRestorable({ ...state.found, ruleId: id }, api);
             if (isRestored) await updateRuleSafely(id, protection, state.found, apiContext);
             const outcome = isRestored
                 ? `has its original criteria again${widens ? ", which admit more callers" : ""}`

@@ -27,6 +27,7 @@ import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getProtectedIdentities } from "../lockout/protected-identities";
 import { listPlanCertificates, getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { PROOF_TOKEN } from "../plan/plan-inputs";
+import { assertRestorable } from "../policy/limits";
 import { probeAccess } from "../lockout/probe";
 import { READ_CACHE_MS } from "../read-cache";
 import { isSameApiRule, isSameRule } from "./rule-criteria";
@@ -132,6 +133,7 @@ export async function restoreRules(restores: readonly RecordedRule[], context: A
             other.record !== undefined || wasRetiredEarlier(record, other, context);
         if (retirements.some(willRestore)) continue;
         if (retirements.length > 0) throw retiredElsewhereError(record);
+        await assertRestorable(record, api);
         await restoreRule(record, liveRules, context);
     }
 }

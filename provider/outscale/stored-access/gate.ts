@@ -35,6 +35,10 @@ const proofSchema = z.object({
     otherRules: z.array(z.string()).default([]),
     protectPrevious: z.boolean().catch(false),
 });
+const policySchema = z.object({
+    requireTrustedEnv: z.boolean().catch(false),
+    onlyRelax: z.boolean().catch(false),
+});
 
 const MAX_ADDRESSES = 3;
 const FIX = "Add the new access first, deploy, and only then remove the old one.";
@@ -50,14 +54,23 @@ export function readGate(
     const otherRules = parseResources(resources, "outscale:ApiAccessProof", proofSchema)
         .parsed.filter(({ state }) => state.protectPrevious)
         .flatMap(({ state }) => state.otherRules);
+    const hasSession = parseResources(resources, "outscale:ApiAccessPolicy", policySchema).parsed.some(
+        ({ state }) => state.requireTrustedEnv && !state.onlyRelax,
+    );
     const gate: Gate = {
         id: "api",
         title: formatTitle(resources, owner),
-        entries: rules.flatMap((rule) => listEntries(rule, certificates)),
+        entries: rules.flatMap((rule) => [
+            ...listEntries(rule, certificates),
+            ...(hasSession ? listSessionEntries(rule) : []),
+        ]),
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
             "rules and access keys that were made elsewhere, even if the program once adopted them",
+            ...(hasSession
+                ? []
+                : ["a trusted session that was turned on elsewhere, which waives certificates"]),
             ...otherRules.map((rule) => `who has access through the unmanaged rule ${rule}`),
         ],
         fix: FIX,
@@ -128,6 +141,15 @@ function listEntries(
     if (ipRanges.length === 0) return entries;
     const address = toAnyOf(ipRanges.map((within) => ({ within })));
     return entries.map((entry) => ({ ...entry, conditions: { ...entry.conditions, address } }));
+}
+
+/** A trusted session waives a rule's certificate, but not its addresses. */
+function listSessionEntries({ ipRanges }: NamedRule): readonly Entry[] {
+    return (ipRanges.length === 0 ? [ANY_IPV4] : ipRanges).map((range) => ({
+        who: describeAddress(range),
+        how: [[`${BY_KEY_ALONE} (trusted session)`]],
+        conditions: { address: { within: range } },
+    }));
 }
 
 export function describeAddress(range: string): string {

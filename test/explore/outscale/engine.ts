@@ -1,7 +1,8 @@
 /** A small deployment engine: runs resources' plain functions over a graph, in any order that the graph allows. */
 import type { OutscaleApi } from "../../../provider/outscale/api/client";
+import { getRunState } from "../../../provider/outscale/run-state";
 import type { AnyResourceType } from "../../../provider/registry";
-import { HINTS_INPUT } from "../../../provider/engine/engine-names";
+import { HINTS_INPUT, toEngineTypes } from "../../../provider/engine/engine-names";
 import { PartialFailure, type Context } from "../../../provider/engine/resource";
 import type { Random } from "../../support/shared/random";
 import { resolve, type Graph, type Node } from "../../support/shared/components/graph";
@@ -61,6 +62,15 @@ export class Engine {
     public async up(graph: Graph): Promise<void> {
         this.parts.context.declared.hasProgram = true;
         this.parts.context.declared.markDeployment();
+        // What `pulumi stack export` has of the policies, which the plan reads in a trusted session.
+        getRunState(this.parts.context).stackState = Promise.resolve(
+            this.#entries
+                .filter(({ token }) => token === "outscale:ApiAccessPolicy")
+                .map(({ name, token, state }) => {
+                    const [type = ""] = toEngineTypes(token);
+                    return { urn: name, name, type, outputs: state, isPendingDelete: false };
+                }),
+        );
         const done = new Set<string>();
         await this.#run(
             graph,

@@ -1,5 +1,6 @@
 /** The report on an account's access: its form, its verdicts, and what would be lost without each part. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { buildSummaryRows } from "../../../../../cli/outscale/access/summary";
 import {
     explainAccess,
     type AccountSnapshot,
@@ -47,6 +48,22 @@ const picture = (changes: Partial<AccountSnapshot> = {}): AccountSnapshot => ({
     cas: [ca("ca-a", pemA, "first"), ca("ca-b", pemB)],
     notes: [],
     ...changes,
+});
+
+test.each([
+    [true, OFFICE, "sessionOnly"],
+    [true, "203.0.113.9", "refused"],
+    [false, OFFICE, "refused"],
+])("with RequireTrustedEnv %s, a key alone from %s is %s", (RequireTrustedEnv, sourceIp, verdict) => {
+    const snapshot = picture({
+        rules: [rule("aar-a", { CaIds: ["ca-a"], IpRanges: [`${OFFICE}/32`] })],
+        policy: { RequireTrustedEnv, MaxAccessKeyExpirationSeconds: 60 },
+    });
+    const identities = [{ name: "thief", sourceIp, authorityPems: [] }];
+    const report = explainAccess(snapshot, { identities, authorityPems: [] }, NOW);
+    expect(report.identities[0]?.verdict).toBe(verdict);
+    const summary = buildSummaryRows(report, String, 5).join();
+    expect(summary.includes("an access key alone works")).toBe(RequireTrustedEnv);
 });
 
 const alice = (changes: Partial<ProtectedIdentity> = {}): ProtectedIdentity => ({

@@ -30,11 +30,12 @@ describe("making a key", () => {
         // Called with before its tag says that it is finished.
         expect(process.calls.map(({ call }) => call)).toEqual([
             "ReadAccessKeys",
+            "ReadApiAccessPolicy",
             "CreateAccessKey",
             "ReadAccessKeys",
             "UpdateAccessKey",
         ]);
-        expect(process.calls[1]?.request.Tag).toBe("portcullis-pending p/s key");
+        expect(process.calls[2]?.request.Tag).toBe("portcullis-pending p/s key");
         expect(isChanged(state, inputs(given), NOW)).toEqual({ changed: [], replaces: [] });
         expect((await accessKey.read(id, state, startProcess(account).context))?.state).toEqual(state);
     });

@@ -62,14 +62,9 @@ describe("what it leaves as it is", () => {
         const { id, state } = await create(account, { expire: { [key]: "30d" } });
         const policy = { MaxAccessKeyExpirationSeconds: 7_776_000, RequireTrustedEnv: false };
         account.restore({ ...account.snapshot(), policy });
-        const { context } = startProcess(account);
-        context.declared.add("outscale:ApiAccessPolicy", { inputs: {}, last: {} });
-        await keyAudit.delete(id, state, context);
+        await keyAudit.delete(id, state, startProcess(account).context);
         expect(endOf(account, key)).toBe(after(30).getTime());
-        // One that nothing declares was left by a run that was stopped: to forget the dates would be to forget it too.
-        const error = await rejection(keyAudit.delete(id, state, startProcess(account).context));
-        expect(error).toMatchObject({ code: "AmbiguousMatch" });
-        expect(error.message).toMatch(/run that program again until it completes/);
+        expect(account.snapshot().policy).toEqual(policy);
     });
 
     test("is a key that has ended: it is not revived", async () => {

@@ -178,7 +178,11 @@ function previewComponent({ before, after, others }: Scene): AccessResult | unde
                 lastDeployment: { rules: [], protect: [], restores: [], clientCertificates: [] },
             },
             deletedDefaultRules: deleted.map(toDefault).map(toRecord("deleted")),
-            live: { rules: [...own, ...rest].map(toApiRule), cas: account.cas() },
+            live: {
+                rules: [...own, ...rest].map(toApiRule),
+                cas: account.cas(),
+                policy: { maxAccessKeyExpirationSeconds: 0, requireTrustedEnv: false },
+            },
             isOffline: false,
             account: undefined,
             certificates: { list, rules, recipients: new Set(), given: new Set() },

@@ -251,6 +251,29 @@ describe("giving the policy back", () => {
         expect(policyOf(account)).toEqual(OPEN);
     });
 
+    test.each([
+        ["another maximum", TRUSTED, [60, true], [60, false]],
+        ["a session", { maxAccessKeyExpiration: "90d" }, [90, true], [90, true]],
+        ["both", {}, [60, true], [60, true]],
+        ["nothing", TRUSTED, [90, true], [0, false]],
+    ] as const)("keeps what somebody has set since: %s", async (_name, given, byHand, expected) => {
+        const toPolicy = ([days, RequireTrustedEnv]: readonly [number, boolean]) => ({
+            MaxAccessKeyExpirationSeconds: days * 86_400,
+            RequireTrustedEnv,
+        });
+        for (const refreshes of [0, 2]) {
+            const account = readyAccount();
+            let { state } = await create(account, inputs({ ...given, clientCertificates: [holders.alice] }));
+            account.restore({ ...account.snapshot(), policy: toPolicy(byHand) });
+            for (let count = 0; count < refreshes; count++) {
+                const read = await apiAccessPolicy.read("policy", state, startProcess(account).context);
+                state = read?.state ?? state;
+            }
+            await apiAccessPolicy.delete("policy", state, startProcess(account).context);
+            expect(policyOf(account)).toEqual(toPolicy(expected));
+        }
+    });
+
     test("is left to the resource that declares it now and knows what it was", async () => {
         const account = readyAccount();
         const { id, state } = await create(account, trusted());
