@@ -11,6 +11,7 @@ import {
 } from "../../../provider/shared/https/aws-client";
 import { memoize } from "../../../provider/shared/memo";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
+import { listHsmProbes } from "./aws/hsms";
 import { listAwsProbes } from "./aws/resources";
 import { listSecurityGroupProbes } from "./aws/security-groups";
 import { listWorkerProbes } from "./aws/workers";
@@ -42,7 +43,7 @@ const REFRESHED =
 const PROBE_SOURCES = {
     AccountMfa: [listOutscaleProbes],
     FederatedCredentials: [listAwsProbes],
-    HsmCluster: [listSecurityGroupProbes],
+    HsmCluster: [listHsmProbes, listSecurityGroupProbes],
     VaultCluster: [listAwsProbes, listSecurityGroupProbes],
     "vault:VaultInitialization": [listClusterProbes],
     VaultAccess: [listRoleProbes],
@@ -64,6 +65,7 @@ export async function checkLive(
         timeoutMs = DEFAULT_TIMEOUT_MS,
         outscale = {},
         allowPlainHttp = false,
+        outputs = new Map(),
     }: LiveOptions = {},
 ): Promise<readonly LiveFinding[]> {
     // A replaced resource may already be gone, and its successor describes what should be there.
@@ -72,7 +74,7 @@ export async function checkLive(
     const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
     const { signal, onAnswer, stop } = startDeadline(timeoutMs);
     const getAwsApi = memoize((region) => createAwsApi(region, { signal, onAnswer }));
-    const context = { now, timeoutMs, outscale, allowPlainHttp, getAwsApi };
+    const context = { now, timeoutMs, outscale, allowPlainHttp, outputs, getAwsApi };
     const findings = await Promise.all(probes.map((probe) => runProbe(probe, context, signal))).finally(stop);
     const byTopic = groupBy([...findings, ...declared.findings], ({ component, topic }) =>
         JSON.stringify([component, topic]),

@@ -17,12 +17,12 @@ const MASKED_REMEDY =
 
 /** A check that needs the state's secrets is repeated with them, if they are readable. Only its verdict is reported. */
 export async function listLiveFindings(
-    { state, revealed }: StateDetails,
+    { state, revealed, outputs }: StateDetails,
     options: LiveOptions,
 ): Promise<readonly Finding[]> {
-    const findings = await checkLive(state.resources, options);
+    const findings = await checkLive(state.resources, { ...options, outputs });
     const canRepeat = revealed !== undefined && findings.some(({ needsSecrets }) => needsSecrets);
-    const repeated = canRepeat ? await checkLive(revealed.resources, options) : [];
+    const repeated = canRepeat ? await checkLive(revealed.resources, { ...options, outputs }) : [];
     return findings.map(({ needsSecrets = false, strayPaths: _paths, ...finding }) => {
         const { component, topic } = finding;
         const result = repeated.find((other) => other.component === component && other.topic === topic);

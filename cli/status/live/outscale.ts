@@ -6,7 +6,13 @@ import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";
 import { isRealAccountId } from "../../../provider/outscale/binding/verify-account";
 import type { ApiRule } from "../../../provider/outscale/lockout/account-access";
+import { readPolicy } from "../../../provider/outscale/policy/account-record";
 import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
+import {
+    formatSessionEnding,
+    SESSION_EFFECT,
+    type Policy,
+} from "../../../provider/outscale/policy/trusted-session";
 import { hasSameRanges } from "../../../provider/outscale/rule/rule-equality";
 import { resolveAccountSettings } from "../../outscale/access/account-settings";
 import { readState } from "../../outscale/explain/read-state";
@@ -113,7 +119,8 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
     const { ApiAccessRules: liveRules } = await api.call("ReadApiAccessRules", {});
     await assertStackAccount(api, resources, liveRules);
     const liveCas = cas.length === 0 ? [] : (await api.call("ReadCas", {})).Cas;
-    const livePolicy = policy && (await api.call("ReadApiAccessPolicy", {})).ApiAccessPolicy;
+    // A trusted session waives the certificates that the stack's rules and CAs stand for, whoever has turned it on.
+    const livePolicy = await readPolicy(api);
     const knownIds = new Set([
         ...rules.map(({ ApiAccessRuleId }) => ApiAccessRuleId),
         ...resources.flatMap(({ outputs }) => knownRulesSchema.safeParse(outputs).data?.knownRules ?? []),
@@ -137,15 +144,12 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
         ...cas
             .filter(({ CaId }) => !liveCas.some((live) => live.CaId === CaId))
             .map(({ CaId }) => `The CA ${CaId} was deleted.`),
-        ...(policy?.requireTrustedEnv === livePolicy?.RequireTrustedEnv
-            ? []
-            : [`The trusted session was turned ${livePolicy?.RequireTrustedEnv === true ? "on" : "off"}.`]),
-        ...(livePolicy === undefined ||
-        livePolicy.MaxAccessKeyExpirationSeconds === toMaxExpirationSeconds(policy?.maxAccessKeyExpiration)
-            ? []
-            : ["The maximum lifetime of access keys was changed."]),
     ];
-    const seen = [...differences.map((text) => changed(text)), ...otherRules.map(describeOther)];
+    const seen = [
+        ...differences.map((text) => changed(text)),
+        ...otherRules.map(describeOther),
+        ...comparePolicy(policy, livePolicy),
+    ];
     if (proven.includes(undefined))
         seen.push({ kind: "unchecked", text: "rules that a refresh found deleted: their list is encrypted" });
     return judgeObservations(seen, "The access rules are as deployed.");
@@ -173,6 +177,20 @@ async function assertStackAccount(
             : `The stack belongs to the account ${stackId}, but the credentials are those of ${liveId}.`,
         "Use the credentials of the stack's account.",
     );
+}
+
+function comparePolicy(declared: z.output<typeof policySchema> | undefined, live: Policy): Observation[] {
+    const seen: Observation[] = [];
+    if (live.requireTrustedEnv && declared?.requireTrustedEnv !== true) {
+        const text = `The trusted session was turned on: ${SESSION_EFFECT}.`;
+        seen.push({ kind: "added", text, undo: `To turn it off, ${formatSessionEnding(live)}.` });
+    }
+    if (declared === undefined) return seen;
+    if (declared.requireTrustedEnv && !live.requireTrustedEnv)
+        seen.push(changed("The trusted session was turned off."));
+    if (live.maxAccessKeyExpirationSeconds !== toMaxExpirationSeconds(declared.maxAccessKeyExpiration))
+        seen.push(changed("The maximum lifetime of access keys was changed."));
+    return seen;
 }
 
 function compareRule(rule: ApiRule, liveRules: readonly ApiRule[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
 import type { AccountFlags } from "../../outscale/access/account-settings";
 import type { AwsApi } from "../../../provider/aws/api/calls";
-import { EncryptedOutput } from "../../../provider/engine/exported-state";
+import { EncryptedOutput, type StateDetails } from "../../../provider/engine/exported-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { Finding } from "../report";
 
@@ -40,6 +40,8 @@ export interface LiveOptions {
     readonly timeoutMs?: number;
     /** Selects the OUTSCALE account. Default: the environment, then the profile files. */
     readonly outscale?: AccountFlags;
+    /** The components' own outputs, by URN. Default: none. */
+    readonly outputs?: StateDetails["outputs"];
 }
 
 export interface ProbeContext extends Required<LiveOptions> {

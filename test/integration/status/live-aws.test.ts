@@ -38,7 +38,7 @@ const BUCKET = "example-vault-backup";
 const RIGHTS = [
     ...["iam:Get*", "iam:ListAttachedRolePolicies", "iam:ListRolePolicies"],
     ...["ec2:DescribeSecurityGroupRules", "ec2:DescribeInstances", "lambda:GetPolicy", "lambda:GetFunction"],
-    ...["kms:GetKeyPolicy", "kms:DescribeKey", "kms:ListGrants"],
+    ...["kms:GetKeyPolicy", "kms:DescribeKey", "kms:ListGrants", "cloudhsm:DescribeClusters"],
     ...["secretsmanager:GetResourcePolicy", "secretsmanager:DescribeSecret", "dynamodb:Scan"],
     ...["s3:ListBucket", "s3:GetObject", "s3:GetBucketPolicy"],
 ];

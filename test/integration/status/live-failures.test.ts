@@ -141,6 +141,7 @@ describe("the live status, if one call fails", function () {
                     timeoutMs: TIMEOUT_MS,
                     outscale: {},
                     allowPlainHttp: false,
+                    outputs: new Map(),
                     getAwsApi: createAwsApi,
                 };
                 const { calls } = await replay.record(() => probe.run(context));

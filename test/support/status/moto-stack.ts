@@ -164,7 +164,6 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
                     ...(type.endsWith(":Permission") && { statementId: name }),
                     ...outputs,
                     ...(type.endsWith(":BucketPolicy") && { policy: BUCKET_POLICY }),
-                    hsmAddresses: undefined,
                 },
             };
         }),

@@ -96,6 +96,16 @@ test("a CA that was deleted", async () => {
     expect(await check(refresh(/-ca-/))).toMatchObject(attention(/The CA \S+ was deleted/));
 });
 
+test("a trusted session that was turned on by hand, with or without a declared policy", async () => {
+    account.restore({ ...deployed, policy: { MaxAccessKeyExpirationSeconds: 60, RequireTrustedEnv: true } });
+    for (const state of [resources, refresh(/^policy$/)]) {
+        expect(await check(state)).toMatchObject({
+            ...attention(/turned on: an access key alone works/),
+            remedy: expect.stringContaining("`RequireTrustedEnv` false"),
+        });
+    }
+});
+
 test.each([
     [{ requireTrustedEnv: true }, /trusted session was turned off/],
     [{ maxAccessKeyExpiration: "90d" }, /maximum lifetime of access keys was changed/],

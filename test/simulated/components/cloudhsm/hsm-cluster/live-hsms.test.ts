@@ -3,8 +3,10 @@ import { createServer } from "node:http";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { Provider } from "@pulumi/aws/provider";
 import { listen } from "../../../../../emulators/shared/listening";
+import { parseStateDetails } from "../../../../../provider/engine/exported-state";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
+import { assertFinding, runChecks } from "../../../../support/status/findings";
 import { SimulatedStack } from "../../../../support/years/simulated-stack";
 import { LEAST } from "../../../../unit/components/cloudhsm/hsm-cluster/fixture";
 import { hideMocks } from "../../../../unit/components/shared/hide-mocks";
@@ -36,10 +38,16 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-async function update(change: Partial<HsmClusterArgs>, alter: (ids: string[]) => string[]) {
+type Alter = (ids: string[]) => string[];
+
+function runHsms(alter: Alter): void {
     const hsms = deployed.state.resources.filter(({ type }) => type.endsWith(":Hsm"));
     const Hsms = alter(hsms.map(({ id }) => id)).map((HsmId) => ({ HsmId, State: "ACTIVE" }));
     cluster = { ClusterId: hsms[0]?.outputs.clusterId, Hsms };
+}
+
+async function update(change: Partial<HsmClusterArgs>, alter: Alter) {
+    runHsms(alter);
     const stack = Object.assign(new SimulatedStack({ skipPreview: true }), { state: deployed.state });
     return (await stack.up(declare(change))).error;
 }
@@ -56,4 +64,25 @@ test.each<Partial<HsmClusterArgs>>([{ hsmCount: 2 }, { hsmCount: 4 }, { deletion
 
 test("a change that leaves the HSMs alone is not held up", async () => {
     expect(await update({ tags: { team: "keys" } }, replaceLast)).toBeUndefined();
+});
+
+test("`status --live` finds a replaced HSM, and one that a refresh has dropped", async () => {
+    const {
+        state: { resources },
+        outputs,
+    } = parseStateDetails(deployed.export(), "the export");
+    const environment = {
+        AWS_ENDPOINT_URL: `http://127.0.0.1:${server.port}`,
+        AWS_ACCESS_KEY_ID: "test",
+        AWS_SECRET_ACCESS_KEY: "test",
+    };
+    const check = (alter: Alter, state = resources) => {
+        runHsms(alter);
+        return runChecks(state, environment, { outputs });
+    };
+    assertFinding(await check((ids) => ids), "keys drift", "ok", /HSMs are as deployed/);
+    assertFinding(await check(replaceLast), "keys drift", "attention", /Run `pulumi refresh`/);
+    const dropped = resources.findLast(({ type }) => type.endsWith(":Hsm"));
+    const refreshed = resources.filter((each) => each !== dropped);
+    assertFinding(await check((ids) => ids.slice(0, -1), refreshed), "keys drift", "attention", /declared 3/);
 });
