@@ -7,7 +7,7 @@ import type { Evidence } from "../../shared/access/facts";
 import { isObject } from "../../shared/arguments/type-guards";
 import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "./access";
 import type { Declared } from "./declared";
-import { filterRoles, listMissingKeys, readProvider, readRole } from "./deployed-access";
+import { filterRoles, findProvider, listMissingKeys, readProvider, readRole } from "./deployed-access";
 import {
     compareBoundary,
     compareInlinePolicies,
@@ -50,13 +50,16 @@ export function describePlanned(name: string, declared: Declared, existing: Exis
     return { ...describeGate(name, provider, ways, unknown), ...(unmanaged.length > 0 && { unmanaged }) };
 }
 
-/** Describes who gets in today: by the record, except at the roles that have something of a former owner's. */
+/** Describes who gets in today: by the record while that holds, except at the roles that have something of a former owner's. */
 export function describeDeployed(
     name: string,
     declared: Declared,
-    existing: Existing,
+    stored: Existing,
     { recorded, children, planned }: Evidence<unknown>,
 ): readonly Gate[] {
+    // The children may have a refresh that the state lacks.
+    const isOwn = !declared.isShared && !stored.adoptsProvider;
+    const existing = isOwn ? { ...stored, provider: findProvider(children)?.outputs } : stored;
     if (existing.provider === undefined) return addDeployedRights(recorded ?? [], children);
     const provider = selectProvider(declared, existing);
     const [gate] = recorded ?? [];

@@ -26,6 +26,10 @@ export function filterRoles(children: readonly DeployedChild[]): readonly Deploy
     );
 }
 
+export function findProvider(children: readonly DeployedChild[]): DeployedChild | undefined {
+    return children.find(({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"));
+}
+
 export function readProvider(properties: Properties | undefined): TrustedProvider | undefined {
     const saml = samlProviderSchema.safeParse(properties).data;
     if (saml !== undefined)

@@ -11,7 +11,7 @@ import { mergeTags } from "../../shared/iam-role";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { acceptsSame, SHARED_PROVIDER, type TrustedProvider } from "./access";
 import type { CheckContext } from "./context";
-import { filterRoles, readProvider, type Properties } from "./deployed-access";
+import { filterRoles, findProvider, readProvider, type Properties } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
 import { findProviderArn, lookUpProvider, lookUpRole } from "./look-up";
 import { TRUST_STATEMENT_ID } from "./policies";
@@ -53,7 +53,7 @@ export async function readExisting(
     findAwsProvider: RoleLookup["findAwsProvider"],
 ): Promise<Existing> {
     const children = await readChildren();
-    const child = children.find(({ type, suffix }) => suffix === "provider" && type.endsWith("Provider"));
+    const child = findProvider(children);
     const deployed = child?.outputs;
     const { adoptArn, existingArn } = args.saml ?? args.oidc ?? {};
     const arn = adoptArn ?? (await valueIfKnown(pulumi.output(existingArn)));

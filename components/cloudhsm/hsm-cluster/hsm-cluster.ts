@@ -80,6 +80,7 @@ export class HsmCluster extends GateComponent {
             ],
             describe: ({ clients, certificate }) =>
                 describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
+            described: ["referencedSecurityGroupId"],
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),
         });
 

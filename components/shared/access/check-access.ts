@@ -1,6 +1,7 @@
 /** Checks a component's change of who gets in, by the steps that CONTRIBUTING.md draws (docs/adr/0043, 0052, 0074, 0083). */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
+import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
 import { takesAway } from "../../../provider/shared/access/compare";
 import type { Access } from "../../../provider/shared/access/gate";
@@ -9,17 +10,20 @@ import { rememberTypos } from "../../../provider/shared/access/subjects/mistakes
 import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { joinNames } from "../../../provider/shared/text/join-names";
+import { nameComponent } from "../../../provider/shared/text/naming";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
 import type { Context } from "../component";
 import { readLastOutputs } from "../state/read-state";
 import { report, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "../completion";
+import { advanceDigests, findDrift, isUnverified, listUndescribed, parseDigests, type Drift } from "./drift";
 import { findDeployers } from "./deployer";
-import { gatherFacts, type AccessDeclaration, type Facts } from "./facts";
+import { gatherFacts, type AccessDeclaration, type Before, type Facts } from "./facts";
 import { reportGains } from "./gains";
-import type { Grants } from "./grants";
-import { examineGrants, listDropped, storeApplied } from "./outcome";
+import { findDeployed, type Grants } from "./grants";
+import { examineGrants, listDropped, storeDigests } from "./outcome";
+import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { RecordContent } from "./stored-access";
@@ -42,6 +46,17 @@ interface Decision extends Facts {
     readonly isConfirmed: boolean;
 }
 
+interface Review {
+    readonly before: Before;
+    readonly content: RecordContent;
+    /**
+     * Prints the tables and warnings.
+     * @param undone the drift that the run overwrites
+     * @param isIdle whether there is drift, and the run leaves every grant as it is
+     */
+    readonly print: (undone?: readonly Drift[], isIdle?: boolean) => void;
+}
+
 export function checkAccess<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
@@ -55,7 +70,19 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         attempt?.store({ ...decision.attempt, deployers }, facts.isKnown);
         return decision;
     };
-    const decided = gatherFacts(context, declaration, attempt).then((facts) =>
+    const lastOutputs = context.guard<StoredOutputs["outputs"]>(() =>
+        canRunProviders() ? readLastOutputs(context.parent) : {},
+    );
+    const digests = lastOutputs.then(({ grantDigests }) => parseDigests(grantDigests));
+    const lastAttempt = context.guard(() => attempt?.readLast());
+    const describeBefore = async (
+        found: Before["children"] | Promise<Before["children"]>,
+    ): Promise<Before> => {
+        const [children, known, last] = await Promise.all([found, digests, lastAttempt]);
+        const drift = findDrift(known ?? [], children);
+        return { children, attempt: last, drift, mayDiffer: drift.length > 0 || isUnverified(known, grants) };
+    };
+    const decided = gatherFacts(context, declaration, describeBefore(context.readChildren())).then((facts) =>
         context.guard(async () => {
             const { toStore, ...deployers } = await findDeployers(
                 declaration.deployer,
@@ -67,31 +94,75 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             return decideAndStore({ ...facts, change: { ...facts.change, ...deployers } }, toStore);
         }),
     );
-    const result = decided.then((decision) =>
-        context.guard(() => reportChange(context, declaration, decision)),
+    const reviewed = decided.then((decision) =>
+        context.guard(() => reviewChange(context, declaration, decision)),
     );
+    // Only the engine's steps show what a preview has refreshed, and whether a run undoes any drift.
+    const waitsForSteps = ({ before }: Decision): boolean =>
+        canRunProviders() && (pulumi.runtime.isDryRun() || before.mayDiffer);
+    const result = Promise.all([decided, reviewed]).then(([decision, { content, print }]) => {
+        if (!waitsForSteps(decision)) print();
+        return content;
+    });
+    /** Returns undefined if the engine's steps have shown nothing that the verdict lacked. */
+    const reviewRefreshed = async (): Promise<Review | undefined> => {
+        const decision = await decided;
+        const { children, mayDiffer } = decision.before;
+        const before = await describeBefore(grants.writes.refresh(children));
+        if (before.children === children && before.mayDiffer === mayDiffer) return undefined;
+        return reviewAgain(context, declaration, decision, before);
+    };
+    grants.writes.beforeUpdate = async () => {
+        if (pulumi.runtime.isDryRun()) return;
+        await reviewRefreshed().catch((error: unknown) => {
+            // The engine waits for the hook before it ends the run, so the hook cannot wait for the guard.
+            context
+                .guard(() => {
+                    throw error;
+                })
+                .catch(() => undefined);
+            throw new Error(`The change is refused: see the error of "${context.name}".`);
+        });
+    };
+    const printAfterSteps = async ({ after }: Completion): Promise<void> => {
+        const [decision, early] = await Promise.all([decided, reviewed]);
+        await Promise.allSettled(after.map(async (each) => each));
+        await Promise.allSettled(grants.listOwn().map(({ resource }) => resolveUrn(resource.urn)));
+        const late = await context.guard(reviewRefreshed);
+        if (late === undefined && !waitsForSteps(decision)) return;
+        const { before, print } = late ?? early;
+        const written = grants.listOwn().filter((grant) => grants.writes.has(grant));
+        const isIdle = written.length + listDropped(before.children, await grants.listNames()).length === 0;
+        print(
+            before.drift.filter((each) => findDeployed(each, written)),
+            isIdle && before.drift.length > 0,
+        );
+    };
     const passed = decided.then(({ isConfirmed }) => ({ isConfirmed, rightsPassed: result }));
-    const lastApplied = decided.then(async () =>
-        canRunProviders() ? (await readLastOutputs(context.parent)).appliedInputs : undefined,
-    );
+    const lastApplied = lastOutputs.then(({ appliedInputs }) => appliedInputs);
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
     for (const promise of [passed, result, lastApplied]) promise.catch(() => undefined);
     return {
         passed,
         record(completion) {
             // Some grants are only declared once an output has resolved.
-            const outcome = Promise.all([decided, result, lastApplied, ...completion.after]).then(
-                ([decision, content, last]) =>
-                    context.guard(async () =>
-                        examineGrants(
-                            context,
-                            decision,
-                            content,
-                            grants,
-                            last,
-                            await declaration.listPolicies?.(),
-                        ),
+            const outcome = Promise.all([
+                decided,
+                result,
+                lastApplied,
+                printAfterSteps(completion),
+                ...completion.after,
+            ]).then(([decision, content, last]) =>
+                context.guard(async () =>
+                    examineGrants(
+                        context,
+                        decision,
+                        content,
+                        grants,
+                        last,
+                        await declaration.listPolicies?.(),
                     ),
+                ),
             );
             const record = declareRecord(context, declaration, outcome, completion, attempt);
             stopIfIncomplete(context, record, async () => {
@@ -105,7 +176,16 @@ export function checkAccess<Inputs extends object, Rights extends object>(
                 );
             });
             if (!canRunProviders()) return { record, outputs: {} };
-            return { record, outputs: { appliedInputs: storeApplied(outcome, lastApplied) } };
+            const applied = outcome.then((each) => each.applied);
+            const advanced = Promise.all([digests, decided, outcome]).then(([last = [], { before }]) =>
+                pulumi.runtime.isDryRun() ? "" : advanceDigests(last, grants, before.children),
+            );
+            const lastDigests = lastOutputs.then(({ grantDigests }) => grantDigests);
+            const outputs = {
+                appliedInputs: storeDigests(applied, lastApplied),
+                grantDigests: storeDigests(advanced, lastDigests),
+            };
+            return { record, outputs };
         },
     };
 }
@@ -134,15 +214,40 @@ function decideChange(
     return { ...facts, attempt: planAttempt(stored, [...change.planned], grants), isConfirmed };
 }
 
-/** Waits for the rights and the settings, and prints the tables and warnings. */
-async function reportChange<Inputs extends object, Rights extends object>(
+/** Checks a change that has passed against objects that have turned out to be different. */
+async function reviewAgain<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
-    { change, stored, describe, settings, openings, attempt, isConfirmed }: Decision,
-): Promise<RecordContent> {
+    first: Decision,
+    before: Before,
+): Promise<Review> {
+    const facts = await gatherFacts({ ...context, guard: async (work) => work() }, declaration, before);
+    const { deployed, planned, isUpdate = false } = first.change;
+    const { deployer, lastDeployer } =
+        isUpdate || takesAway(deployed, planned)
+            ? first.change
+            : await findDeployers(declaration.deployer, facts.stored, facts.change, context.parent, () =>
+                  Promise.resolve(),
+              );
+    // The value of `allowLockout` must keep what the first review has needed.
+    const change = { ...facts.change, deployer, lastDeployer, isPartial: true };
+    const outcome = "Other access of this component may already have changed";
+    return reviewChange(context, declaration, { ...first, ...facts, change, isConfirmed: false }, outcome);
+}
+
+/**
+ * Waits for the rights and the settings, and reviews the whole change.
+ * @param outcome what a refusal in an update says has changed
+ */
+async function reviewChange<Inputs extends object, Rights extends object>(
+    context: AccessContext,
+    declaration: AccessDeclaration<Inputs, Rights>,
+    { before, change, stored, describe, settings, openings, attempt, isConfirmed }: Decision,
+    outcome = "Its policies are unchanged",
+): Promise<Review> {
     const { parent } = context;
     const unwrapped = getUnwrappedSecrets(parent);
-    const [rights, { swaps, isUndecided }, toRecord] = await Promise.all([
+    const [rights, { swaps, gains, isUndecided }, toRecord] = await Promise.all([
         resolvePlanned<object>(declaration.rights ?? {}),
         settings.all,
         settings.toRecord,
@@ -158,14 +263,23 @@ async function reportChange<Inputs extends object, Rights extends object>(
         removals: [...(description.removals ?? []), ...swaps, ...openings],
         isPartial: change.isPartial === true || isUndecided,
         wasConfirmed: isConfirmed,
-        ...(change.isUpdate === true && { outcome: unheld ?? "Its policies are unchanged" }),
+        ...(change.isUpdate === true && { outcome: unheld ?? outcome }),
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
-    for (const result of results) report(result, parent);
-    reportGains(context, settings);
-    if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
-    report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
+    const print: Review["print"] = (undone = [], isIdle = false) => {
+        const { recorded = [] } = stored;
+        // Drift that the run leaves alone is no change.
+        const isUnchanged =
+            isIdle && subtractGates(recorded, planned).length + subtractGates(planned, recorded).length === 0;
+        const hasRows = gains.length > 0 || results.some(({ rows = [] }) => rows.length > 0);
+        const unknown = listUndescribed(context.name, undone, declaration.described, hasRows);
+        for (const result of results) if (!isUnchanged || result.title === undefined) report(result, parent);
+        report({ title: nameComponent(context.kind, context.name), unknown }, parent);
+        reportGains(context, settings);
+        if (stored.unsettled !== undefined) warn(UNFINISHED_WARNING, parent);
+        report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
+    };
 
     const secretRevision = stored.secretRevision + (changesSecretEntries({ ...change, planned }) ? 1 : 0);
     const protect = change.protect.filter(
@@ -173,11 +287,12 @@ async function reportChange<Inputs extends object, Rights extends object>(
     );
     const history = toRecord && canonicalJson({ protect, settings: toRecord } satisfies History);
     const remember = (access: Access): Access => ({ ...access, gates: rememberTypos(access.gates, changes) });
-    return {
+    const content = {
         access: remember(description.access),
         secretAccess: description.secretAccess && remember(description.secretAccess),
         secretRevision,
         attempt: attempt.number,
         history: change.hasUnknownItem === true ? undefined : history,
     };
+    return { before, content, print };
 }

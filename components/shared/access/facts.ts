@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Planned, PlannedInputs } from "../../../provider/engine/resource";
+import type { Attempt } from "../../../provider/shared/access/attempt";
 import type { ListPeople } from "../../../provider/shared/access/compare";
 import { markSecretEntries, type Access, type Gate } from "../../../provider/shared/access/gate";
 import type { Warning } from "../../../provider/shared/access/result";
@@ -13,8 +14,9 @@ import type { Context } from "../component";
 import type { DeployedChild } from "../state/find-deployment";
 import type { StackPolicy } from "../state/stack-policies";
 import type { LockoutArgs } from "./args";
-import type { AccessAttempt, Baseline } from "./attempt";
+import type { Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
+import type { Drift } from "./drift";
 import { compareSettings, type Comparisons, type ListSettings } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
@@ -61,6 +63,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly describe: (inputs: Values<Inputs>, rights: Values<Rights>) => Access;
     /** Returns who gets in today. */
     readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
+    /** The grants' properties that `readDeployed` and `listSettings` read. What the drift of another means is unknown. */
+    readonly described: readonly string[];
     /** Compares the objects that the update takes over with the program. Default: it takes none over. */
     readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
     /** Returns a warning about a planned gate, for every run. Default: none. */
@@ -72,8 +76,10 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
 }
 
 export interface Evidence<Inputs> {
-    /** The record's gates. Undefined if an older release deployed the stack, or no deployment has finished. */
+    /** The record's gates, as long as they describe the children. Otherwise the children tell who gets in. */
     readonly recorded: readonly Gate[] | undefined;
+    /** The record's gates in any case. Undefined if an older release deployed the stack, or no deployment has finished. */
+    readonly lastRecorded: readonly Gate[] | undefined;
     readonly children: readonly DeployedChild[];
     readonly inputs: Inputs;
     readonly planned: readonly Gate[];
@@ -86,7 +92,17 @@ export interface Description {
     readonly removals: readonly Removal[] | undefined;
 }
 
+/** What there is before the run changes anything. */
+export interface Before {
+    readonly children: readonly DeployedChild[];
+    readonly attempt: Attempt | undefined;
+    readonly drift: readonly Drift[];
+    /** Whether the children may differ from the record. */
+    readonly mayDiffer: boolean;
+}
+
 export interface Facts {
+    readonly before: Before;
     /** It has no deployer yet, and lacks the rights that are outputs. */
     readonly change: ReviewRequest;
     readonly stored: StoredAccess & Baseline;
@@ -101,15 +117,15 @@ export interface Facts {
 export async function gatherFacts<Inputs extends object, Rights extends object>(
     context: Omit<Context, "tags">,
     declaration: AccessDeclaration<Inputs, Rights>,
-    attempt: AccessAttempt | undefined,
+    found: Before | Promise<Before>,
 ): Promise<Facts> {
     const { args, rights = {} } = declaration;
-    const [values, items, children, lastAttempt] = await Promise.all([
+    const [values, items, before] = await Promise.all([
         resolvePlanned(declaration.inputs),
         resolvePlanned(args.protect ?? []),
-        context.readChildren(),
-        context.guard(() => attempt?.readLast()),
+        found,
     ]);
+    const { children } = before;
     const unwrapped = getUnwrappedSecrets(context.parent);
     // The casts are safe: inputs and rights are plain objects, so only their properties can be unknown.
     const inputs = values.all as Values<Inputs>;
@@ -137,13 +153,14 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
             hasSecrets: false,
         });
         const planned = (description.secretAccess ?? description.access).gates;
-        const stored = readStoredAccess(children, lastAttempt);
+        const stored = readStoredAccess(children, before.attempt);
         const { recorded } = stored;
-        const found = await declaration.readDeployed({ recorded, children, inputs, planned });
+        const evidence = { recorded: before.mayDiffer ? undefined : recorded, lastRecorded: recorded };
+        const gates = await declaration.readDeployed({ ...evidence, children, inputs, planned });
         // The children do not show which argument was secret, so all that they reveal is hidden if any is.
         const deployed = recorded
-            ? inheritSecrecy(found, recorded)
-            : markSecretEntries(found, () => values.hasSecrets || unwrapped.length > 0);
+            ? inheritSecrecy(gates, recorded)
+            : markSecretEntries(gates, () => values.hasSecrets || unwrapped.length > 0);
         const baseline = { ...stored, deployed };
         const [protect, publicItems] = [listKnown(items.all), listKnown(items.nonSecret)];
         const isPreview = pulumi.runtime.isDryRun();
@@ -169,6 +186,7 @@ export async function gatherFacts<Inputs extends object, Rights extends object>(
         const { swaps } = await settings.early;
         return {
             change: { ...change, removals: [...(description.removals ?? []), ...swaps, ...openings] },
+            before,
             settings,
             openings,
             stored: baseline,

@@ -10,6 +10,7 @@ import type { AccessDeclaration } from "./facts";
 import { decidesAccess, type Compared, type Grant } from "./grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
+import { GrantWrites } from "./writes";
 import { withTransformation } from "../transformations";
 
 interface GateInternals {
@@ -18,6 +19,7 @@ interface GateInternals {
     readonly grants: Map<string, boolean>;
     readonly declared: (Grant & { readonly isOwn: boolean })[];
     readonly keys: Compared[];
+    readonly writes: GrantWrites;
     readonly lateGrants: Promise<unknown>[];
     isDeclaringLate?: boolean;
     /** Set once the record is declared. */
@@ -38,7 +40,13 @@ export abstract class GateComponent extends Component {
     private readonly __gate: GateInternals;
 
     protected constructor(kind: ComponentKind, name: string, opts?: pulumi.ComponentResourceOptions) {
-        const gate: GateInternals = { grants: new Map(), declared: [], keys: [], lateGrants: [] };
+        const gate: GateInternals = {
+            grants: new Map(),
+            declared: [],
+            keys: [],
+            writes: new GrantWrites(),
+            lateGrants: [],
+        };
         const holdGrant: pulumi.ResourceTransformation = (child) => {
             // The cast is safe: a key is a custom resource.
             if (child.type === "aws:kms/key:Key" && gate.outputs === undefined && canRunProviders())
@@ -64,11 +72,12 @@ export abstract class GateComponent extends Component {
         context: Omit<Context, "tags">,
         declaration: AccessDeclaration<Inputs, Rights>,
     ): AccessCheck["passed"] {
-        const { grants, declared, keys, lateGrants } = this.__gate;
+        const { grants, declared, keys, writes, lateGrants } = this.__gate;
         const check = checkAccess(context, declaration, {
             listNames: () => Promise.all(lateGrants).then(() => grants),
             listOwn: () => declared.filter(({ isOwn, suffix }) => isOwn || grants.get(suffix) === true),
             keys,
+            writes,
         });
         this.__gate.check = { ...check, context };
         return check.passed;
@@ -137,8 +146,9 @@ function watchGrant(
             resource: resource as pulumi.CustomResource,
             suffix,
             unmanaged: ignoreChanges,
+            isOwn,
         };
-        gate.declared.push({ ...grant, isOwn });
+        gate.declared.push(grant);
         const exemption = findExemption(grant);
         // A constructor may declare a setting before it starts the check.
         const checked = Promise.resolve().then(async () => {
@@ -146,7 +156,10 @@ function watchGrant(
             if (exemption !== undefined) await assertNotMoved(context, grant, exemption);
         });
         const { props, opts } = child;
-        return { props, opts: { ...opts, dependsOn: waitForCheck(checked, opts.dependsOn) } };
+        return {
+            props,
+            opts: { ...gate.writes.watch(grant, opts), dependsOn: waitForCheck(checked, opts.dependsOn) },
+        };
     });
 }
 

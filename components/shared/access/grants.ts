@@ -1,8 +1,8 @@
 /** Keeps the children that decide who gets in, as the program declares them, beside what is deployed of them. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { Child } from "../owners/holders";
-import type { DeployedChild } from "../state/find-deployment";
 import { isGrant, type DeclaredGrants } from "./attempt";
+import type { GrantWrites } from "./writes";
 import { resolvePlanned } from "../arguments/planned-values";
 
 /** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
@@ -38,10 +38,11 @@ export interface Grants {
     readonly listOwn: () => readonly Grant[];
     /** Its KMS keys. They have policies too, but hold data, so the checks of grants are not for them. */
     readonly keys: readonly Compared[];
+    readonly writes: GrantWrites;
 }
 
-export function findDeployed<Deployed extends DeployedChild>(
-    { type, suffix }: Grant,
+export function findDeployed<Deployed extends Pick<Grant, "type" | "suffix">>(
+    { type, suffix }: Pick<Grant, "type" | "suffix">,
     children: readonly Deployed[],
 ): Deployed | undefined {
     return children.find((child) => child.suffix === suffix && child.type === type);

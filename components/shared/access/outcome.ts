@@ -20,7 +20,7 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
 /** Asks the grants what the run has done to them. If one was left out, the record keeps what it has. */
 export async function examineGrants(
     context: Pick<ComponentContext, "name" | "parent">,
-    { change, stored }: Facts,
+    { before, change, stored }: Facts,
     content: RecordContent,
     grants: Grants,
     lastApplied: unknown,
@@ -30,7 +30,8 @@ export async function examineGrants(
     const { gates } = content.secretAccess ?? content.access;
     const dropped = listDropped(children, await grants.listNames());
     const values = {
-        deployed: listEntries(change.deployed),
+        // What has drifted is no part of the program's change.
+        deployed: listEntries((before.mayDiffer ? stored.recorded : undefined) ?? change.deployed),
         unsettled: listEntries(stored.unsettled ?? []),
         planned: listEntries(gates),
         deleted: dropped.map(({ outputs }) => outputs),
@@ -73,15 +74,8 @@ export function listDropped(children: readonly DeployedChild[], declared: Declar
 }
 
 /** Returns the digests as a secret, because an input may be one. A preview leaves them open, for a saved plan. */
-export async function storeApplied(
-    outcome: Promise<Outcome>,
-    lastApplied: Promise<unknown>,
-): Promise<unknown> {
-    const last = await lastApplied.catch(() => undefined);
-    const next = await outcome.then(
-        ({ applied }) => applied,
-        () => last,
-    );
+export async function storeDigests(digests: Promise<unknown>, last: Promise<unknown>): Promise<unknown> {
+    const next = await digests.catch(() => last).catch(() => undefined);
     if (next === undefined) return undefined;
     // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
     return pulumi.secret(pulumi.runtime.isDryRun() ? pulumi.runtime.unknownValue : next);

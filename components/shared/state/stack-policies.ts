@@ -78,6 +78,8 @@ export function createPolicyReader(
             .flat()
             .map((resource) => parsePolicy(resource.urn, resource));
 
+    // A lookup is a resource, which a second review of the change must not declare again.
+    const lookups = new Map<string, ReturnType<typeof lookUpHoldings>>();
     /** Only an export of the state tells a declared policy from one that `get` reads, so it asks as rarely as it can. */
     const selectDeclared = async (
         policies: readonly StackPolicy[],
@@ -94,8 +96,9 @@ export function createPolicyReader(
                 ? listNamesakes(policy)[0]?.urn
                 : policy.urn;
         const urns = policies.flatMap((policy) => (isCertain(policy) ? [] : (findStoredUrn(policy) ?? [])));
-        const holdings =
-            urns.length === 0 ? {} : await lookUpHoldings(`${name}:${lookup}`, [...new Set(urns)], parent);
+        if (urns.length > 0 && !lookups.has(lookup))
+            lookups.set(lookup, lookUpHoldings(`${name}:${lookup}`, [...new Set(urns)], parent));
+        const holdings = (await lookups.get(lookup)) ?? {};
         return policies.filter((policy) => isCertain(policy) || (findStoredUrn(policy) ?? "") in holdings);
     };
 

@@ -102,6 +102,7 @@ export class SshCertificates extends GateComponent {
             listSettings: () => (read, children) =>
                 listSigningSettings(read, children, config, parsed.permissionsBoundary),
             describe: (planned) => describeAccess(name, config, planned),
+            described: ["role", "allowedUsers", "defaultCriticalOptions", "environment", "maxTtl"],
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),
         });
         const afterChecks = createInputGate(passed);

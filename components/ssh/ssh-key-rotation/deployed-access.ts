@@ -1,6 +1,7 @@
 /** Reads who gets in with the key of SshKeyRotation from its deployed children. */
 import { z } from "zod";
 import type { Condition, Entry, Gate } from "../../../provider/shared/access/gate";
+import type { Evidence } from "../../shared/access/facts";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { parseJsonOutput, readDeployedRoles, readDeployedRollouts } from "../access";
 import {
@@ -12,32 +13,30 @@ import {
     type Installation,
 } from "./access";
 
-export function readDeployedGates(name: string, children: readonly DeployedChild[]): readonly Gate[] {
+/**
+ * The logins are those of the deployed SSM document, which is what the function installs: the release that wrote the
+ * record may have read the same options differently. Without the document, the workers keep what the record has.
+ */
+export function readDeployedGates(
+    name: string,
+    { recorded, lastRecorded = [], children, planned }: Evidence<unknown>,
+): readonly Gate[] {
+    const plannedEntries = planned.find(({ id }) => id === LOGINS_GATE)?.entries ?? [];
     const installations = readInstallations(children);
-    if (installations.length === 0) return [];
-    const readers = readDeployedRoles(children, "reader-");
-    return [...describeReaders(name, readers), describeLogins(name, installations)];
+    const entries = installations.flatMap(buildEntries).map((entry) => alignEntry(entry, plannedEntries));
+    const last = lastRecorded.find(({ id }) => id === LOGINS_GATE);
+    const logins =
+        installations.length === 0 ? last : { ...(last ?? describeLogins(name, installations)), entries };
+    if (logins === undefined) return recorded ?? [];
+    const readers =
+        recorded?.filter((gate) => gate !== last) ??
+        describeReaders(name, readDeployedRoles(children, "reader-"));
+    return [...readers, logins];
 }
 
 /** Returns whether the deployed SSM document has these options. */
 export function hasDeployedOptions(children: readonly DeployedChild[], keyOptions: string): boolean {
     return readInstallations(children).some((installation) => installation.keyOptions === keyOptions);
-}
-
-/**
- * Replaces the recorded logins by those of the deployed SSM document, which is what the function installs. The release
- * that wrote the record may have read the same options differently.
- */
-export function reviseDeployedGates(
-    gates: readonly Gate[],
-    children: readonly DeployedChild[],
-    planned: readonly Gate[],
-): readonly Gate[] {
-    const installations = readInstallations(children);
-    if (installations.length === 0) return gates;
-    const plannedEntries = planned.find(({ id }) => id === LOGINS_GATE)?.entries ?? [];
-    const entries = installations.flatMap(buildEntries).map((entry) => alignEntry(entry, plannedEntries));
-    return gates.map((gate) => (gate.id === LOGINS_GATE ? { ...gate, entries } : gate));
 }
 
 /**

@@ -13,7 +13,7 @@ import { describeAccess, listRotationSettings } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";
 import { aws } from "./aws";
-import { hasDeployedOptions, readDeployedGates, reviseDeployedGates } from "./deployed-access";
+import { hasDeployedOptions, readDeployedGates } from "./deployed-access";
 import { findDeployedKeys } from "./deployed-keys";
 import { resolveRotationConfig } from "./config";
 import { checkKeyOptions } from "./key-options";
@@ -83,8 +83,8 @@ export class SshKeyRotation extends GateComponent {
             },
             listSettings: () => (read) => listRotationSettings(read, config),
             describe: (planned) => describeAccess(name, config.user, planned),
-            readDeployed: ({ recorded, children, planned }) =>
-                reviseDeployedGates(recorded ?? readDeployedGates(name, children), children, planned),
+            described: ["role"],
+            readDeployed: (evidence) => readDeployedGates(name, evidence),
         });
         const afterChecks = createInputGate(passed);
 

@@ -21,13 +21,7 @@ import {
 } from "../../../provider/shared/text/naming";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
-import {
-    listKnown,
-    type PlannedCluster,
-    type PlannedPeople,
-    type PlannedRole,
-    type PlannedSettings,
-} from "./planned";
+import { listKnown, type PlannedCluster, type PlannedPeople, type PlannedRole } from "./planned";
 import { VAULT_SIGN_IN_RECOVERY } from "../../../provider/shared/access/stored/record";
 import { parseSigningKeys } from "./public-keys";
 import { type AccessSettings, type PeopleSettings, listScopes, normalizePolicies } from "./settings";
@@ -35,10 +29,19 @@ import { type AccessSettings, type PeopleSettings, listScopes, normalizePolicies
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
 
+export type People = Pick<
+    PlannedPeople,
+    "mount" | "issuer" | "clientId" | "groupsClaim" | "scopes" | "mfa" | "groups" | "limits"
+>;
+export type Workload = Omit<PlannedRole, "tokenTtl">;
+export type Cluster = Pick<PlannedCluster, "label" | "mount" | "issuer" | "publicKeys"> & {
+    readonly roles: readonly Workload[];
+};
+
 /** @param namespace the Vault provider's namespace, "" for the root */
 export function describeGates(
     name: string,
-    { people, clusters }: PlannedSettings,
+    { people, clusters }: { readonly people: People | undefined; readonly clusters: readonly Cluster[] },
     namespace: string,
 ): Gate[] {
     return [
@@ -79,7 +82,7 @@ export function toPointer(claim: string): string {
     return claim.startsWith("/") ? claim : `/${claim.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
-function describePeople(name: string, people: PlannedPeople, namespace: string): Gate {
+function describePeople(name: string, people: People, namespace: string): Gate {
     const { mount, issuer, clientId, groupsClaim, mfa, groups } = people;
     // A removed scope may take the groups with it.
     const scopes = listScopes(people.scopes).sort().join(" ");
@@ -116,7 +119,7 @@ function describePeople(name: string, people: PlannedPeople, namespace: string):
     };
 }
 
-function describeWorkloads(name: string, clusters: readonly PlannedCluster[], namespace: string): Gate {
+function describeWorkloads(name: string, clusters: readonly Cluster[], namespace: string): Gate {
     return {
         id: WORKLOADS_GATE,
         title: `the workloads' sign-in of ${nameComponent("VaultAccess", name)}`,
@@ -136,12 +139,14 @@ function describeWorkloads(name: string, clusters: readonly PlannedCluster[], na
     };
 }
 
-function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespace: string): Entry[] {
+function listRoleEntries(cluster: Cluster, settings: Workload, namespace: string): Entry[] {
     const { label, mount, issuer, publicKeys } = cluster;
     const { role, audience, policies, boundCidrs } = settings;
     if (issuer === UNKNOWN || audience === UNKNOWN) return [];
     const serviceAccount = `${settings.namespace}/${settings.serviceAccount}`;
     const login = { namespace, authMount: mount, role, issuer, serviceAccount, audience };
+    // Only a role that was changed in Vault is bound to no subject.
+    const anyAccount = settings.serviceAccount === "*" && { serviceAccount: { like: "*" } };
     const keyIds = listKnown(publicKeys).flatMap((text) =>
         parseSigningKeys(text, "publicKeys").map(({ id }) => id),
     );
@@ -167,7 +172,12 @@ function listRoleEntries(cluster: PlannedCluster, settings: PlannedRole, namespa
             groups: [label, role, policy],
             ...(limited && { role: limited }),
             ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
-            conditions: { ...requireValues({ ...login, policy }), ...keys, ...(address && { address }) },
+            conditions: {
+                ...requireValues({ ...login, policy }),
+                ...anyAccount,
+                ...keys,
+                ...(address && { address }),
+            },
             // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
             ...(isDrill && { isAuxiliary: true }),
         })),

@@ -16,6 +16,7 @@ import { alignPeople, describeGates, findLostMfa, listAdministratorGroups } from
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
 import type { AccessContext } from "./auth-mount";
 import { warnOfFixedKeys } from "./eks";
+import { readDeployedGates } from "./deployed-access";
 import { listSignInSettings } from "./gains";
 import { createPeople, listRedirectUris } from "./people";
 import type { PlannedSettings } from "./planned";
@@ -73,10 +74,13 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 assertPoliciesInNamespace(name, planned, path);
                 return { gates: describeGates(name, planned, path), expiries: [] };
             },
-            // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
-            async readDeployed({ recorded = [], planned }) {
+            described: `policies name dataJson boundClaims boundSubject boundAudiences groupsClaim oidcScopes
+                tokenPolicies tokenBoundCidrs tokenTtl tokenMaxTtl tokenExplicitMaxTtl`.split(/\s+/),
+            async readDeployed({ recorded, lastRecorded, children, planned }) {
+                // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
+                const own = recorded ?? (lastRecorded ? readDeployedGates(name, children, lastRecorded) : []);
                 const found = describeGates(name, (await takeover).found, await namespace);
-                const gates = mergeGates(recorded, subtractGates(found, recorded));
+                const gates = mergeGates(own, subtractGates(found, own));
                 return followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned);
             },
             // The cast is safe: a promise is never unknown.

@@ -186,6 +186,7 @@ function declareClients(name: string, args: ClusterSettings): AccessDeclaration<
         deployer: createTunnelLookup(args.upgrades.address),
         listSettings: (stored) => (_read, children) => listClusterSettings(args, { ...stored, children }),
         describe: (inputs) => describeClusterAccess(name, inputs),
+        described: ["cidrIpv4", "referencedSecurityGroupId"],
         readDeployed: ({ recorded, children }) => recorded ?? readDeployedNetwork(name, children),
     };
 }

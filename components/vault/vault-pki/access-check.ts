@@ -74,6 +74,7 @@ export function declareAppRoleAccess(
             const hasAppRoles = APP_ROLE_PROPERTIES.some((property) => settings[property] !== undefined);
             return { gates: hasAppRoles ? [gate] : [], expiries };
         },
+        described: ["secretIdBoundCidrs", "tokenTtl", "secretIdTtl", "maxTtl", "allowedDomains"],
         async readDeployed({ recorded, children }) {
             // Early releases did not record the namespace.
             const lastNamespace = (await lastUpdate).namespace ?? (await namespace);

@@ -1,0 +1,105 @@
+/**
+ * Learns from resource hooks which grants the engine writes, and what they are before that. Nothing else shows a program
+ * the refresh of a preview, or one with `--run-program`: the stored state lacks it (docs/adr/0112).
+ */
+import * as pulumi from "@pulumi/pulumi";
+import { hasTestingMocks } from "../../../provider/engine/classes/engine";
+import { digestValues } from "../../../provider/shared/access/grant-values";
+import { resolvePlanned } from "../arguments/planned-values";
+import type { DeployedChild } from "../state/find-deployment";
+import { findDeployed, resolveInputs, type Grant } from "./grants";
+
+type Refreshed = Pick<DeployedChild, "outputs" | "secretNames" | "secretPaths">;
+
+/** The inputs whose change makes another object of a grant. */
+const REPLACING = `name path url role roleName backend policyArn canonicalId dataJson input
+    securityGroupId referencedSecurityGroupId cidrIpv4`.split(/\s+/);
+
+/** Hooks need names that are unique in the run, and components of different parents may share theirs. */
+let hookCount = 0;
+
+export class GrantWrites {
+    /** Undefined for a grant that is created. */
+    readonly #before = new Map<Grant, Refreshed | undefined>();
+    readonly #grants = new Map<string, Grant>();
+    #hook: pulumi.ResourceHook | undefined;
+    /** Runs before the engine updates a grant, and stops it by rejecting. */
+    public beforeUpdate = (): Promise<void> => Promise.resolve();
+
+    /** Returns the grant's options with the hooks. */
+    public watch(grant: Grant, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
+        if (hasTestingMocks()) return opts;
+        this.#grants.set(`${grant.type} ${grant.name}`, grant);
+        this.#hook ??= new pulumi.ResourceHook(
+            `portcullis-${grant.name}-${(hookCount += 1)}`,
+            (args) => this.#note(args),
+            { onDryRun: true },
+        );
+        const { beforeCreate = [], beforeUpdate = [], ...others } = opts.hooks ?? {};
+        const hooks = {
+            beforeCreate: [this.#hook, ...beforeCreate],
+            beforeUpdate: [this.#hook, ...beforeUpdate],
+        };
+        return { ...opts, hooks: { ...others, ...hooks } };
+    }
+
+    /** Mocks have no hooks, and no refresh that an update could be taken for. */
+    public has(grant: Grant): boolean {
+        return hasTestingMocks() || this.#before.has(grant);
+    }
+
+    public get isAny(): boolean {
+        return this.#before.size > 0;
+    }
+
+    /** Returns the stored children as the engine has them, or the same list if they do not differ. */
+    public async refresh(children: readonly DeployedChild[]): Promise<readonly DeployedChild[]> {
+        const changes = new Map<DeployedChild, DeployedChild[]>();
+        for (const [grant, before] of this.#before) {
+            const stored = findDeployed(grant, children);
+            if (stored === undefined) continue;
+            if (before === undefined) {
+                if (await this.#isMissing(grant, children)) changes.set(stored, []);
+            } else if (digestOutputs(before) !== digestOutputs(stored))
+                changes.set(stored, [{ ...stored, ...before }]);
+        }
+        return changes.size === 0 ? children : children.flatMap((child) => changes.get(child) ?? child);
+    }
+
+    async #note({ type, name, oldOutputs = {} }: pulumi.ResourceHookArgs): Promise<void> {
+        const grant = this.#grants.get(`${type} ${name}`);
+        if (grant === undefined) return;
+        const values = await Promise.all(
+            Object.entries<unknown>(oldOutputs).map(async ([key, value]) => ({
+                key,
+                ...(await resolvePlanned(value)),
+            })),
+        );
+        const outputs = Object.fromEntries(values.map(({ key, all }) => [key, all]));
+        const secretNames = values.filter(({ hasSecrets }) => hasSecrets).map(({ key }) => key);
+        this.#before.set(
+            grant,
+            values.length === 0 ? undefined : { outputs, secretNames, secretPaths: secretNames },
+        );
+        if (values.length > 0) await this.beforeUpdate();
+    }
+
+    /** The engine does not tell a creation from a replacement. It is the former if the program gives no cause for one. */
+    async #isMissing(grant: Grant, children: readonly DeployedChild[]): Promise<boolean> {
+        const stored = findDeployed(grant, children);
+        const keys = REPLACING.filter((key) => grant.props[key] !== undefined);
+        const planned = await resolveInputs(grant, keys);
+        if (keys.some((key) => digestValues(planned[key]) !== digestValues(stored?.outputs[key])))
+            return false;
+        // A role's policies are replaced with it.
+        const role = [...this.#before].find(
+            ([{ resource }, before]) => resource === grant.opts.parent && !before,
+        );
+        return role === undefined || this.#isMissing(role[0], children);
+    }
+}
+
+/** The SDK hands a hook none of the providers' own properties. */
+function digestOutputs({ outputs }: Refreshed): string {
+    return digestValues(Object.fromEntries(Object.entries(outputs).filter(([key]) => !key.startsWith("__"))));
+}
