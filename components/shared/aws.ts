@@ -37,6 +37,7 @@ export interface AwsModules {
     readonly getRegion: typeof import("@pulumi/aws/getRegion");
     readonly "iam/getInstanceProfile": typeof import("@pulumi/aws/iam/getInstanceProfile");
     readonly "iam/getOpenIdConnectProvider": typeof import("@pulumi/aws/iam/getOpenIdConnectProvider");
+    readonly "iam/getPolicy": typeof import("@pulumi/aws/iam/getPolicy");
     readonly "iam/getRole": typeof import("@pulumi/aws/iam/getRole");
     readonly "iam/getRolePolicies": typeof import("@pulumi/aws/iam/getRolePolicies");
     readonly "iam/getRolePolicyAttachments": typeof import("@pulumi/aws/iam/getRolePolicyAttachments");

@@ -5,9 +5,15 @@
  */
 import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { canRunProviders, hasRealEngine } from "../../../provider/engine/classes/engine";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { readStoredAccess } from "../../shared/access/stored-access";
+import { digestValues } from "../../../provider/shared/access/grant-values";
+import type { OtherDrift } from "../../shared/access/drift";
+import type { Setting } from "../../shared/access/gains";
+import { readList } from "../../shared/access/setting-values";
+import { readStoredAccess, type StoredAccess } from "../../shared/access/stored-access";
 import type { GrantOrder } from "../../shared/completion";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { createLabelAliases } from "../../shared/labels";
@@ -173,4 +179,57 @@ function toDocumentInput(policy: StackPolicy | undefined): unknown {
     if (policy?.document === UNKNOWN)
         return pulumi.runtime.isDryRun() ? pulumi.output(pulumi.unknown) : UNKNOWN;
     return policy?.isSecret === true ? pulumi.secret(policy.document) : policy?.document;
+}
+
+const DOCUMENTS = "the documents of the stack's policies";
+
+/** The record keeps their digests, because only an update writes it, and no hook tells that one has written a policy. */
+export function recordDocuments(policies: Promise<readonly StackPolicy[]>): Setting {
+    const digests = policies.then((all) =>
+        all.some(({ document }) => hasUnknown(document)) && pulumi.runtime.isDryRun()
+            ? pulumi.output(pulumi.unknown)
+            : all.flatMap(({ document }) => (hasUnknown(document) ? [] : digestValues(document))),
+    );
+    return [DOCUMENTS, "recorded", digests, { read: readList() }];
+}
+
+/**
+ * Finds the stack's policies whose documents have changed since the last update (docs/adr/0112). A policy does not wait
+ * for the check, so one that has its planned document may have got it in this run.
+ */
+export async function findPolicyDrift(
+    parent: pulumi.Resource,
+    { settings }: StoredAccess,
+    stored: readonly StackPolicy[],
+    planned: readonly StackPolicy[],
+): Promise<OtherDrift> {
+    const recorded = settings[DOCUMENTS]?.value;
+    const deployed = [...new Map(planned.map((policy) => [policy.arn, policy])).values()].flatMap(
+        (policy) => {
+            const last = stored.find(({ arn }) => arn !== undefined && arn === policy.arn);
+            return last
+                ? { ...policy, last: digestValues(last.document), next: digestValues(policy.document) }
+                : [];
+        },
+    );
+    const unseen = deployed.map(async ({ urn, arn = "", last, next }) => {
+        const live = await lookUpDigest(parent, arn);
+        if (live === undefined || [last, next].includes(live)) return [];
+        return `what it means to overwrite the policy "${parseUrn(urn).name}", which has changed in IAM (\`pulumi refresh\` lets the next preview compare it)`;
+    });
+    return {
+        isStored:
+            Array.isArray(recorded) &&
+            deployed.some(({ last, next }) => last !== next && !recorded.includes(last)),
+        unseen: (await Promise.all(unseen)).flat(),
+    };
+}
+
+/** A preview does not store its refresh. Whoever may not read the policy cannot refresh it either. */
+async function lookUpDigest(parent: pulumi.Resource, arn: string): Promise<string | undefined> {
+    if (!pulumi.runtime.isDryRun() || !hasRealEngine()) return undefined;
+    const found = await aws("iam/getPolicy")
+        .getPolicy({ arn }, { parent })
+        .catch(() => undefined);
+    return found?.policy ? digestValues(found.policy) : undefined;
 }

@@ -13,7 +13,13 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
 import { createPolicyReader, mayBeStackPolicy } from "../../shared/state/stack-policies";
-import { addDocuments, listAttached, listRecordedPolicies } from "./attachments";
+import {
+    addDocuments,
+    findPolicyDrift,
+    recordDocuments,
+    listAttached,
+    listRecordedPolicies,
+} from "./attachments";
 import { listClosedRoles, listSamlRoles } from "./access";
 import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
@@ -162,10 +168,23 @@ export function declareSignIn(
             const arn = earlierChecks.then(() => existing.roles.get(role)?.properties.permissionsBoundary);
             return [role, arn] as const;
         });
+    const documented = addDocuments(
+        reader,
+        Object.fromEntries(rights),
+        Object.fromEntries(adoptedBoundaries),
+    );
+    const hasDocuments = Object.values(documented.rights).some((role) => role.documents !== undefined);
     return {
         args,
         inputs: { ...inputs, dates, earlierChecks },
-        ...addDocuments(reader, Object.fromEntries(rights), Object.fromEntries(adoptedBoundaries)),
+        ...documented,
+        findOtherDrift: async (stored) =>
+            findPolicyDrift(
+                context.parent,
+                stored,
+                await reader.listStored(),
+                await documented.listPolicies(),
+            ),
         listUnheld: async (children, areRightsKnown) => [
             ...(await reader.listStored())
                 .filter((policy) => listAttached(children).some(({ arn }) => arn === policy.arn))
@@ -193,6 +212,7 @@ export function declareSignIn(
                 args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
                 ...listRoleSettings([...managed.values()], args.tags, children, policies),
                 compareGuard(args, children),
+                hasDocuments && recordDocuments(documented.listPolicies()),
             ];
         },
         describe: (values, policies) => ({

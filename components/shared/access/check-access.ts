@@ -17,11 +17,19 @@ import { readLastOutputs } from "../state/read-state";
 import { report, warn } from "../warn";
 import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "../completion";
-import { advanceDigests, findDrift, isUnverified, listUndescribed, parseDigests, type Drift } from "./drift";
+import {
+    advanceDigests,
+    findDrift,
+    isUnverified,
+    listUndescribed,
+    listUndone,
+    parseDigests,
+    type Drift,
+} from "./drift";
 import { findDeployers } from "./deployer";
 import { gatherFacts, type AccessDeclaration, type Before, type Facts } from "./facts";
 import { reportGains } from "./gains";
-import { findDeployed, type Grants } from "./grants";
+import type { Grants } from "./grants";
 import { examineGrants, listDropped, storeDigests } from "./outcome";
 import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
@@ -52,9 +60,10 @@ interface Review {
     /**
      * Prints the tables and warnings.
      * @param undone the drift that the run overwrites
+     * @param unseen what has drifted, and cannot be compared
      * @param isIdle whether there is drift, and the run leaves every grant as it is
      */
-    readonly print: (undone?: readonly Drift[], isIdle?: boolean) => void;
+    readonly print: (undone?: readonly Drift[], unseen?: readonly string[], isIdle?: boolean) => void;
 }
 
 export function checkAccess<Inputs extends object, Rights extends object>(
@@ -105,10 +114,11 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         return content;
     });
     /** Returns undefined if the engine's steps have shown nothing that the verdict lacked. */
-    const reviewRefreshed = async (): Promise<Review | undefined> => {
+    const reviewRefreshed = async (hasOtherDrift = false): Promise<Review | undefined> => {
         const decision = await decided;
         const { children, mayDiffer } = decision.before;
-        const before = await describeBefore(grants.writes.refresh(children));
+        const found = await describeBefore(grants.writes.refresh(children));
+        const before = { ...found, mayDiffer: found.mayDiffer || hasOtherDrift };
         if (before.children === children && before.mayDiffer === mayDiffer) return undefined;
         return reviewAgain(context, declaration, decision, before);
     };
@@ -128,14 +138,16 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         const [decision, early] = await Promise.all([decided, reviewed]);
         await Promise.allSettled(after.map(async (each) => each));
         await Promise.allSettled(grants.listOwn().map(({ resource }) => resolveUrn(resource.urn)));
-        const late = await context.guard(reviewRefreshed);
+        const { isStored = false, unseen = [] } = (await declaration.findOtherDrift?.(decision.stored)) ?? {};
+        const late = await context.guard(() => reviewRefreshed(isStored));
         if (late === undefined && !waitsForSteps(decision)) return;
         const { before, print } = late ?? early;
         const written = grants.listOwn().filter((grant) => grants.writes.has(grant));
         const isIdle = written.length + listDropped(before.children, await grants.listNames()).length === 0;
         print(
-            before.drift.filter((each) => findDeployed(each, written)),
-            isIdle && before.drift.length > 0,
+            await listUndone(before.drift, written, before.children),
+            unseen,
+            isIdle && before.drift.length > 0 && !isStored,
         );
     };
     const passed = decided.then(({ isConfirmed }) => ({ isConfirmed, rightsPassed: result }));
@@ -267,13 +279,13 @@ async function reviewChange<Inputs extends object, Rights extends object>(
     });
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
-    const print: Review["print"] = (undone = [], isIdle = false) => {
+    const print: Review["print"] = (undone = [], unseen = [], isIdle = false) => {
         const { recorded = [] } = stored;
         // Drift that the run leaves alone is no change.
         const isUnchanged =
             isIdle && subtractGates(recorded, planned).length + subtractGates(planned, recorded).length === 0;
         const hasRows = gains.length > 0 || results.some(({ rows = [] }) => rows.length > 0);
-        const unknown = listUndescribed(context.name, undone, declaration.described, hasRows);
+        const unknown = [...listUndescribed(context.name, undone, declaration.described, hasRows), ...unseen];
         for (const result of results) if (!isUnchanged || result.title === undefined) report(result, parent);
         report({ title: nameComponent(context.kind, context.name), unknown }, parent);
         reportGains(context, settings);

@@ -28,6 +28,14 @@ export interface Drift extends Pick<DeployedChild, "type" | "suffix"> {
     readonly properties: readonly string[] | undefined;
 }
 
+/** The drift of what decides access and is no child, such as a managed policy of the stack. */
+export interface OtherDrift {
+    /** Whether the state has some. */
+    readonly isStored: boolean;
+    /** Names what only the service has. */
+    readonly unseen: readonly string[];
+}
+
 export function findDrift(digests: GrantDigests, children: readonly DeployedChild[]): Drift[] {
     // Without the state, nothing can be compared.
     if (children.length === 0) return [];
@@ -42,6 +50,24 @@ export function findDrift(digests: GrantDigests, children: readonly DeployedChil
 /** A refresh fills in zero or false for what has no value. */
 function digest(value: unknown): string {
     return digestValues(value === 0 || value === false ? undefined : value);
+}
+
+/** Returns the part of the drift that the run overwrites. */
+export async function listUndone(
+    drift: readonly Drift[],
+    written: readonly Grant[],
+    children: readonly DeployedChild[],
+): Promise<Drift[]> {
+    const undone = drift.map(async (each) => {
+        const [grant, child] = [findDeployed(each, written), findDeployed(each, children)];
+        if (grant === undefined) return [];
+        const planned = await resolveInputs(grant, each.properties ?? []);
+        const properties = each.properties?.filter(
+            (key) => digest(planned[key]) !== digest(child?.outputs[key]),
+        );
+        return { ...each, properties };
+    });
+    return (await Promise.all(undone)).flat();
 }
 
 /**

@@ -16,7 +16,7 @@ import type { StackPolicy } from "../state/stack-policies";
 import type { LockoutArgs } from "./args";
 import type { Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
-import type { Drift } from "./drift";
+import type { Drift, OtherDrift } from "./drift";
 import { compareSettings, type Comparisons, type ListSettings } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
@@ -65,6 +65,8 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
     readonly readDeployed: (evidence: Evidence<Values<Inputs>>) => readonly Gate[] | Promise<readonly Gate[]>;
     /** The grants' properties that `readDeployed` and `listSettings` read. What the drift of another means is unknown. */
     readonly described: readonly string[];
+    /** Is called once the grants are planned or written. Default: only the children decide access. */
+    readonly findOtherDrift?: (stored: StoredAccess) => Promise<OtherDrift>;
     /** Compares the objects that the update takes over with the program. Default: it takes none over. */
     readonly listRemovals?: (inputs: Values<Inputs>, rights: Values<Rights>) => readonly Removal[];
     /** Returns a warning about a planned gate, for every run. Default: none. */

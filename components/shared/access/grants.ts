@@ -10,6 +10,7 @@ const SETTING_TYPES = [
     "aws:iam/openIdConnectProvider:OpenIdConnectProvider",
     "aws:iam/samlProvider:SamlProvider",
     "aws:lambda/function:Function",
+    "aws:lb/listener:Listener",
     "aws:ssm/document:Document",
     "vault:generic/endpoint:Endpoint",
     "vault:index/authBackend:AuthBackend",

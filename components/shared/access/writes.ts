@@ -3,7 +3,7 @@
  * the refresh of a preview, or one with `--run-program`: the stored state lacks it (docs/adr/0112).
  */
 import * as pulumi from "@pulumi/pulumi";
-import { hasTestingMocks } from "../../../provider/engine/classes/engine";
+import { hasRealEngine } from "../../../provider/engine/classes/engine";
 import { digestValues } from "../../../provider/shared/access/grant-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { DeployedChild } from "../state/find-deployment";
@@ -28,7 +28,7 @@ export class GrantWrites {
 
     /** Returns the grant's options with the hooks. */
     public watch(grant: Grant, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
-        if (hasTestingMocks()) return opts;
+        if (!hasRealEngine()) return opts;
         this.#grants.set(`${grant.type} ${grant.name}`, grant);
         this.#hook ??= new pulumi.ResourceHook(
             `portcullis-${grant.name}-${(hookCount += 1)}`,
@@ -45,7 +45,7 @@ export class GrantWrites {
 
     /** Mocks have no hooks, and no refresh that an update could be taken for. */
     public has(grant: Grant): boolean {
-        return hasTestingMocks() || this.#before.has(grant);
+        return !hasRealEngine() || this.#before.has(grant);
     }
 
     public get isAny(): boolean {
