@@ -138,13 +138,13 @@ describe("sign-in to AWS on a bad day", function () {
         await workstation.run(`aws iam attach-role-policy ${policy}
             aws iam update-role --role-name deployer --max-session-duration 43200`);
         await assertFails(workstation, CHECK_LIVE, /can last 43200 seconds/);
-        const printed = await workstation.run(`pulumi up --refresh --skip-preview\n${CHECK_LIVE}`);
-        assert.match(printed, /has the managed policy\s+\S+AdministratorAccess/);
-        await workstation.run(`aws iam detach-role-policy ${policy}`);
-        assert.doesNotMatch(
-            await workstation.run(CHECK_LIVE),
-            /Beside the program|has the (inline|managed) policy/,
+        await workstation.run("pulumi up --refresh --skip-preview");
+        const printed = await assertFails(workstation, CHECK_LIVE, /AdministratorAccess/);
+        assert.doesNotMatch(printed, /43200/);
+        await workstation.run(
+            /`(aws iam detach-role-policy .*?)`/.exec(printed)?.[1] ?? assert.fail(printed),
         );
+        await workstation.run(CHECK_LIVE);
     });
 
     it("is taken over after a lost state", async () => {

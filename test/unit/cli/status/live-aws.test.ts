@@ -204,6 +204,21 @@ describe("a role of FederatedCredentials", () => {
         expect(await checkRole(replies, { policy: { policyDocument } })).toMatchObject(expected);
     });
 
+    test("needs attention with another thumbprint, which no update restores", async () => {
+        const outputs = {
+            arn: toArn("iam", "oidc-provider/sso"),
+            clientIdLists: [],
+            thumbprintLists: ["aa"],
+        };
+        const type = "aws:iam/openIdConnectProvider:OpenIdConnectProvider";
+        const others = [declare(type, outputs, "portcullis:index:FederatedCredentials")];
+        const GetOpenIDConnectProvider = listMembers("ThumbprintList", ["aa", "bb"]);
+        expect(await checkRole({ GetOpenIDConnectProvider }, { others })).toMatchObject({
+            state: "attention",
+            remedy: expect.stringContaining("--thumbprint-list aa`"),
+        });
+    });
+
     test("stays OK with a boundary that was added by hand", async () => {
         const GetRole = describeRole(
             "<PermissionsBoundary><PermissionsBoundaryArn>arn:limit</PermissionsBoundaryArn></PermissionsBoundary>",
