@@ -8,8 +8,15 @@ import { isSameDuration } from "../../shared/duration";
 import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
-import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import {
+    NOTHING_CHANGED,
+    PartialFailure,
+    type Context,
+    type PlannedInputs,
+    type ResourceType,
+} from "../../engine/resource";
+import {
+    findRevivals,
     refuseExcessiveExtension,
     refuseRevivalOnAdoption,
     refuseUnpreviewedRevival,
@@ -52,6 +59,7 @@ import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { READ_CACHE_MS } from "../read-cache";
+import { toWarnings } from "../../shared/access/result";
 import { nameArgument } from "../../shared/text/naming";
 
 export type { AccessKeyInputs, AccessKeyState };
@@ -101,6 +109,20 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         const next = { state: planned.state, expirationDate: computeExpirationDate(planned, state.since) };
         const note = warnOfRevival(state.accessKeyId, state, next, now);
         return { changed, replaces, ...(note !== undefined && { note }) };
+    },
+
+    /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
+    async drift(_id, state, inputs, context) {
+        const api = getResourceApi(context, inputs, state);
+        const keys = await listKeysIfUserExists(api, state.userName, { maxAgeMs: READ_CACHE_MS });
+        const live = findKey(keys, state.accessKeyId);
+        if (live === undefined || hasSameSettings(live, state)) return NOTHING_CHANGED;
+        if (findRevivals(live, state).length === 0)
+            return { changed: ["state", "expirationDate", "tag"], replaces: [] };
+        // Somebody may have ended a leaked key, which no routine update must bring back.
+        const text = `The access key ${state.accessKeyId} is inactive, or ends earlier than the program declares. To undo that, run \`pulumi up --refresh\`.`;
+        context.log?.(toWarnings([text]));
+        return NOTHING_CHANGED;
     },
 
     async create(inputs, context) {

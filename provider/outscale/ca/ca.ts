@@ -60,12 +60,14 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         return { changed: ["caPem", ...changed], replaces: ["caPem"] };
     },
 
-    /** Requests a replacement if someone has deleted the authority. Only runs if an ApiAccessPlan is in use. */
+    /** Requests a replacement if someone has deleted the authority, and an update if its description differs. */
     async drift(id, state, inputs, context) {
-        if (inputs.plan === undefined) return NOTHING_CHANGED;
         const api = getResourceApi(context, inputs, state);
         const live = await readCa(api, id, { maxAgeMs: READ_CACHE_MS });
-        return live ? NOTHING_CHANGED : { changed: ["caId"], replaces: ["caId"] };
+        if (live === undefined) return { changed: ["caId"], replaces: ["caId"] };
+        return live.Description === inputs.description
+            ? NOTHING_CHANGED
+            : { changed: ["description"], replaces: [] };
     },
 
     async create(inputs, context) {
@@ -107,7 +109,8 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         const live = await readCa(api, id);
         if (live !== undefined && live.CaFingerprint !== state.fingerprint)
             throw new PartialFailure(id, nextState, fingerprintMismatchError(live, state.fingerprint));
-        if (state.description !== inputs.description) await updateDescription(api, id, inputs.description);
+        if ((live?.Description ?? state.description) !== inputs.description)
+            await updateDescription(api, id, inputs.description);
         return nextState;
     },
 

@@ -10,6 +10,7 @@ import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import {
+    NOTHING_CHANGED,
     UNKNOWN,
     type CheckFailure,
     type Context,
@@ -96,6 +97,14 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
         ),
         replaces: [],
     }),
+
+    /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
+    async drift(_id, state, inputs, context) {
+        if (inputs.onlyRelax) return NOTHING_CHANGED;
+        const live = await readPolicy(getResourceApi(context, inputs, state), { maxAgeMs: READ_CACHE_MS });
+        if (isSamePolicy(live, toPolicy(inputs))) return NOTHING_CHANGED;
+        return { changed: ["maxAccessKeyExpiration", "requireTrustedEnv"], replaces: [] };
+    },
 
     async create(inputs, context) {
         const api = getResourceApi(context, inputs);

@@ -116,9 +116,8 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         return { changed, replaces: replacesToNarrow ? narrowed : [] };
     },
 
-    /** Detects outside changes to the rule, but only if `plan` names an ApiAccessPlan (a lock-out check). */
+    /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
     async drift(id, state, inputs, context) {
-        if (inputs.plan === undefined) return NOTHING_CHANGED;
         const live = await readRule(getResourceApi(context, inputs, state), id, { maxAgeMs: READ_CACHE_MS });
         if (live === undefined) return { changed: ["ruleId"], replaces: ["ruleId"] };
         return isSameApiRule(live, inputs) ? NOTHING_CHANGED : { changed: RULE_PROPERTIES, replaces: [] };
@@ -163,12 +162,11 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
     async update(id, state, inputs, context) {
         const api = getResourceApi(context, inputs, state);
         const { changed } = apiAccessRule.diff(state, inputs, context.now());
-        const live = inputs.plan === undefined ? undefined : await readRule(api, id);
+        const live = await readRule(api, id);
         const hasDrifted = live !== undefined && !isSameApiRule(live, inputs);
         if (hasDrifted || RULE_PROPERTIES.some((property) => changed.includes(property))) {
-            // Read an adopted rule again: its owner may have narrowed it since the last refresh.
-            const adoptedRule = state.found === undefined ? undefined : await readRule(api, id);
-            if (adoptedRule !== undefined) assertNoUnseenWidening(adoptedRule, state, inputs);
+            // The owner of an adopted rule may have narrowed it since the last refresh.
+            if (state.found !== undefined && live !== undefined) assertNoUnseenWidening(live, state, inputs);
             const protection = { previous: state.protect, current: getProtectedIdentities(context, inputs) };
             await updateRuleSafely(id, protection, inputs, { ...context, client: api });
         }

@@ -13,6 +13,22 @@ import { accountWithClock, after, dateAfter, inputs, keysOf, putKey } from "./ac
 const isChanged = (state: AccessKeyState, wanted: AccessKeyInputs, now: Date) =>
     accessKey.diff(state, wanted, now);
 
+test.each([
+    ["INACTIVE", "ACTIVE", true],
+    ["ACTIVE", "INACTIVE", false],
+    ["ACTIVE", "ACTIVE", false],
+])(
+    "a key that is declared %s, but is %s, is updated without a refresh: %s",
+    async (declared, live, isUpdated) => {
+        const { account } = accountWithClock();
+        const wanted = inputs({ state: declared });
+        const { id, state } = await accessKey.create(wanted, startProcess(account).context);
+        account.execute("UpdateAccessKey", { AccessKeyId: id, State: live }, { sourceAddress: OUTSIDE });
+        const drift = await accessKey.drift?.(id, state, wanted, startProcess(account).context);
+        expect(drift?.changed.includes("state")).toBe(isUpdated);
+    },
+);
+
 describe("making a key", () => {
     test.each([
         ["for root, that never expires", {}, { user: null, end: null }],

@@ -197,8 +197,9 @@ describe("update", () => {
         expect(process.changes()).toEqual(["UpdateCa"]);
         expect(process.calls.at(-1)?.request).toEqual({ CaId: id, Description: "new" });
         const idle = start();
-        await ca.update(id, state(id), { ...inputs, adopt: true }, idle.context);
+        await ca.update(id, state(id, { description: "new" }), { ...wanted, adopt: true }, idle.context);
         expect(idle.changes()).toEqual([]);
+        expect((await ca.drift?.(id, state(id), inputs, start().context))?.changed).toEqual(["description"]);
     });
 
     test("verifies the fingerprint again, so that an update does not heal what creation refused", async () => {

@@ -55,6 +55,16 @@ const OPEN_POLICY = { maxAccessKeyExpirationSeconds: 0, requireTrustedEnv: false
 const create = (account: OutscaleAccount, wanted: ApiAccessPolicyInputs, options: ProcessOptions = {}) =>
     apiAccessPolicy.create(wanted, startProcess(account, options).context);
 
+test("a change that the state lacks is found without a refresh", async () => {
+    const account = readyAccount();
+    const { id, state } = await create(account, inputs());
+    const findDrift = async () =>
+        (await apiAccessPolicy.drift?.(id, state, inputs(), startProcess(account).context))?.changed;
+    expect(await findDrift()).toEqual([]);
+    await apiAccessPolicy.update(id, state, trusted(), startProcess(account).context);
+    expect(await findDrift()).toContain("requireTrustedEnv");
+});
+
 describe("requiring a trusted session", () => {
     test("calls with the certificate before and after, and sends both fields", async () => {
         const account = readyAccount();

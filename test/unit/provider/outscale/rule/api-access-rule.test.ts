@@ -190,7 +190,7 @@ describe("update", () => {
         expect(live(id)).toEqual(onAccount(id, { caIds: [], cns: [] }));
     });
 
-    test("no call where only the order, the protected or the certificates change", async () => {
+    test("no change where only the order, the protected or the certificates change", async () => {
         const id = put();
         const process = start();
         const wanted = {
@@ -204,7 +204,18 @@ describe("update", () => {
             ...wanted,
             ruleId: id,
         });
-        expect(process.calls).toEqual([]);
+        expect(process.changes()).toEqual([]);
+    });
+
+    test("a change that the state lacks is found and undone, also without a plan", async () => {
+        const id = put();
+        expect((await apiAccessRule.drift?.(id, state(id), inputs, start().context))?.changed).toEqual([]);
+        await apiAccessRule.update(id, state(id), { ...inputs, cns: ["eve"] }, start().context);
+        expect((await apiAccessRule.drift?.(id, state(id), inputs, start().context))?.changed).toContain(
+            "cns",
+        );
+        await apiAccessRule.update(id, state(id), inputs, start().context);
+        expect(live(id)).toEqual(onAccount(id));
     });
 
     test("an answer lost is sent again", async () => {
