@@ -50,11 +50,17 @@ export function listDependencies(children: Children): NonNullable<Dependencies> 
 }
 
 /** Returns the dependencies, delayed until the check has passed. A resource with them waits for the check. */
-export function waitForCheck(
-    passed: Promise<unknown>,
+export function waitForCheck(passed: Promise<unknown>, dependsOn: Dependencies): NonNullable<Dependencies> {
+    return addDependencies(
+        dependsOn,
+        passed.then(() => []),
+    );
+}
+
+export function addDependencies(
     dependsOn: Dependencies,
-    others: readonly pulumi.Resource[] = [],
+    others: Promise<readonly pulumi.Resource[]>,
 ): NonNullable<Dependencies> {
     // The cast is safe: Pulumi's SDK flattens lists at any depth. The result is a list, which transformations can extend.
-    return [dependsOn ?? [], passed.then(() => others)].flat() as NonNullable<Dependencies>;
+    return [dependsOn ?? [], others].flat() as NonNullable<Dependencies>;
 }

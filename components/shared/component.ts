@@ -90,8 +90,8 @@ export abstract class Component extends pulumi.ComponentResource {
         const anchored = children;
         // The simulated engine keeps nothing of an update that fails.
         if (hasRealEngine())
-            progress = new Progress({ name, parent: this, guard }, { ...readers, readProgress }, (end) => {
-                anchored.push(end);
+            progress = new Progress({ name, parent: this, guard }, { ...readers, readProgress }, (ends) => {
+                anchored.push(...ends);
             });
         const readChildren = () => progress?.check().then(readers.readChildren) ?? readers.readChildren();
         const deployed = { kind, name, guard, ...readers, readChildren };

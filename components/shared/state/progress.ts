@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { fetchResource, transformLast } from "../../../provider/engine/classes/internals";
 import { lookUpRefresh, storeProgress } from "../../../provider/engine/classes/refusal";
+import { isInState } from "../../../provider/engine/classes/stack-state";
 import {
     ANCHOR_TYPE,
     ATTEMPT_TYPE,
@@ -21,8 +22,8 @@ import {
 } from "../../../provider/engine/progress";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { announce } from "../../../provider/engine/classes/announce";
-import { valueIfKnown } from "../arguments/plain-values";
-import { waitForCheck } from "../chain";
+import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
+import { addDependencies } from "../chain";
 import { getRefusalState, type Guard } from "../guard";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
@@ -31,8 +32,8 @@ import type { DeploymentReader } from "./last-deployment";
 
 /** A start entry, the children that wait for it, and the end entry. */
 interface Pair {
-    readonly start: pulumi.Resource;
-    readonly end: pulumi.Resource;
+    /** The start entry, as a dependency. Empty if the component is not in the state. */
+    readonly start: Promise<readonly pulumi.Resource[]>;
     /** Resolves once the start is stored. */
     readonly storeStart: () => Promise<unknown>;
     /** Only the first call has an effect. Without `deletions`, the update counts as unfinished. */
@@ -48,11 +49,11 @@ export class Progress {
     private readonly pairs: Pair[] = [];
     private open: Pair | undefined;
 
-    /** @param onEnd receives each end entry, which a refused `destroy` must spare */
+    /** @param onEnd receives the end entries, which a refused `destroy` must spare */
     constructor(
         private readonly context: { name: string; parent: pulumi.Resource; guard: Guard },
         private readonly reader: Pick<DeploymentReader, "readChildren" | "readProgress">,
-        private readonly onEnd: (end: pulumi.Resource) => void,
+        private readonly onEnd: (ends: readonly pulumi.Resource[]) => void,
     ) {}
 
     /** Resolves once the state can be trusted. */
@@ -65,14 +66,13 @@ export class Progress {
         if (opts.id !== undefined || type === ANCHOR_TYPE) return;
         this.declared.push(resource);
         // A child of nested components is watched by the innermost.
-        if (!trustsState(type) || !pulumi.CustomResource.isInstance(resource) || watched.has(resource))
-            return;
+        if (!trustsState(type) || watched.has(resource)) return;
         watched.add(resource);
         const pair = (this.open ??= this.declarePair());
         transformLast(resource, (child) => {
             // The dependency also makes `destroy` delete the start after the children, and so after the end.
-            const released = this.release(child, resource, pair);
-            const dependsOn = waitForCheck(released, child.opts.dependsOn, [pair.start]);
+            const start = this.release(child, resource, pair).then(() => pair.start);
+            const dependsOn = addDependencies(child.opts.dependsOn, start);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
         });
     }
@@ -130,26 +130,29 @@ export class Progress {
     private declarePair(): Pair {
         const { name, parent } = this.context;
         const number = this.pairs.length + 1;
+        // A read below a component that `--target` has kept from being created would make the state invalid.
+        const canStore = resolveUrn(parent.urn).then((urn) => pulumi.runtime.isDryRun() || isInState(urn));
         const declare = (kind: ProgressEntry["kind"]) => {
             let store: (entry: ProgressEntry) => void;
             const entry = new Promise<ProgressEntry>((resolve) => (store = resolve));
-            const resource = storeProgress(`${name}:${kind}-${number}`, entry, parent);
-            const write = (run: string, deletions: readonly string[] = []) => {
+            const resources = canStore.then((isStored) =>
+                isStored ? [storeProgress(`${name}:${kind}-${number}`, entry, parent)] : [],
+            );
+            const write = async (run: string, deletions: readonly string[] = []) => {
                 store({ kind, run, pair: number, deletions: [...deletions] });
-                return resolveInput(resource.urn);
+                return resolveInput((await resources).map(({ urn }) => urn));
             };
-            return { resource, write };
+            return { resources, write };
         };
         const [start, end] = [declare("start"), declare("end")];
         const pair: Pair = {
-            start: start.resource,
-            end: end.resource,
+            start: start.resources,
             storeStart: () => start.write(this.run),
             storeEnd: (deletions) => end.write(deletions === undefined ? "" : this.run, deletions),
             writes: [],
         };
         this.pairs.push(pair);
-        this.onEnd(pair.end);
+        void end.resources.then(this.onEnd);
         // A saved plan needs the same entries and dependencies in a preview, which stores nothing.
         if (pulumi.runtime.isDryRun()) void pair.storeStart();
         this.waitForChildren(pair).catch(() => Promise.all([pair.storeStart(), pair.storeEnd()]));

@@ -57,6 +57,12 @@ export function listBelow(top: unknown, type: string): readonly pulumi.Resource[
     ];
 }
 
+/** Keeps a child out of what the SDK makes a resource depend on that has the parent in `dependsOn`. */
+export function hideFromDependents(child: pulumi.Resource, parent: pulumi.Resource): void {
+    const children: unknown = Reflect.get(parent, "__childResources");
+    if (children instanceof Set) children.delete(child);
+}
+
 /** Called from a resource's transformation, adds one that runs after those of all its parents and of the stack. */
 export function transformLast(resource: pulumi.Resource, transform: pulumi.ResourceTransformation): void {
     // The cast is safe: the resource's constructor is iterating over this list. Its children inherit it.

@@ -5,6 +5,7 @@ import { PROGRESS_IDS, type ProgressEntry } from "../progress";
 import type { Holdings, RefreshSigns } from "../stack-export";
 import { DynamicResource } from "./dynamic";
 import { getFullStackName } from "./engine";
+import { hideFromDependents } from "./internals";
 
 export interface RefusalArgs {
     /** The error message: what is wrong, and what to do. */
@@ -40,5 +41,8 @@ export function lookUpRefresh(name: string, parent: pulumi.Resource): Promise<Re
 /** Stores the entry once it resolves. It is a read, which `--target` cannot skip and no summary counts as a change. */
 export function storeProgress(name: string, entry: Promise<ProgressEntry>, parent: pulumi.Resource): Refusal {
     const args = { message: "", entry };
-    return new Refusal(name, args, { parent, id: PROGRESS_IDS.stored, protect: false });
+    const read = new Refusal(name, args, { parent, id: PROGRESS_IDS.stored, protect: false });
+    // It is declared late, so a dependency on it would be a matter of timing, which a saved plan does not allow.
+    hideFromDependents(read, parent);
+    return read;
 }

@@ -128,6 +128,7 @@ describe("lock-outs of FederatedCredentials", function () {
             await program();
         };
         assert.match((await failureOf(stack.up({ program: collision }))).message, /already exists/);
+        await stack.refresh();
         const { message } = await failureOf(stack.preview(run({ saml: { metadata: newKey } })));
         assert.match(message, /lock out everybody/);
     });

@@ -152,6 +152,6 @@ describe("FederatedCredentials under Pulumi's options", function () {
         const { message } = await failureOf(stack.up({ program, continueOnError: true }));
         assert.doesNotMatch(message, /integrity|end a protection/);
         isCreationDenied = false;
-        assert.equal((await stack.up({ program })).changes.create, 1);
+        assert.equal((await stack.up({ program, refresh: true })).changes.create, 1);
     });
 });

@@ -156,7 +156,8 @@ describe("Pulumi's commands and options", function () {
     });
 
     it("`ignoreChanges` keeps the change unfinished until it is removed", async () => {
-        await up({ options: transform("sso-admin", { ignoreChanges: ["assumeRolePolicy"] }) });
+        const options = transform("sso-admin", { ignoreChanges: ["assumeRolePolicy"] });
+        await up({ options }, { refresh: true });
         await assertLeaver(true);
         await up();
         await assertLeaver(false);
@@ -167,7 +168,7 @@ describe("Pulumi's commands and options", function () {
         calls.reset({ name: "UpdateAssumeRolePolicy admin" });
         await assertRefused(up(), /Denied by the test/);
         calls.reset();
-        await assertRefused(up(), /stored assumeRolePolicy as if it had succeeded/);
+        await assertRefused(up(), /"sso" did not finish.*pulumi up --refresh/);
         await assertLeaver(true);
         await preview({}, { refresh: true });
         await up({}, { refresh: true });
@@ -208,8 +209,8 @@ describe("Pulumi's commands and options", function () {
         calls.reset({ name: "AttachRolePolicy arn:aws:iam::aws:policy/SecurityAudit admin" });
         await assertRefused(up({}, { replace: ["**::sso-admin-audit"] }), /Denied by the test/);
         calls.reset();
-        await preview();
-        await up();
+        await preview({}, { refresh: true });
+        await up({}, { refresh: true });
         assert.match(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
     });
 

@@ -37,6 +37,7 @@ const dropRoot: Action = async (platform) => {
 const PHRASES: Readonly<Record<string, Action>> = {
     "and run `pulumi up`.": up,
     "Run `pulumi up` without `--target`…. ": up,
+    "Run `pulumi up --refresh --yes …`. ": up,
     "It tries again, and shows the error if it remains.": read,
     "The new one must also reach …. ": read,
 
