@@ -146,8 +146,11 @@ function listEntries(
 /** A trusted session waives a rule's certificate, but not its addresses. */
 function listSessionEntries({ ipRanges }: NamedRule): readonly Entry[] {
     return (ipRanges.length === 0 ? [ANY_IPV4] : ipRanges).map((range) => ({
-        who: describeAddress(range),
-        how: [[`${BY_KEY_ALONE} (trusted session)`]],
+        who: "every access key",
+        how: [
+            ["in the trusted session, for calls that do not manage access"],
+            [`from ${range === ANY_IPV4 ? "anywhere" : range}`],
+        ],
         conditions: { address: { within: range } },
     }));
 }

@@ -23,6 +23,7 @@ import {
     listChanges,
     upgradeStack,
 } from "../../support/shared/releases/upgrade";
+import { withRecordedHsms } from "../../support/cloudhsm/hsm-control-plane";
 import { failureOf } from "../../support/shared/secrets";
 
 /** The inputs that hold the code of SSH's functions and scripts, which a release may update. */
@@ -124,7 +125,9 @@ describe("the gates of a release", function () {
                     const off = Object.fromEntries(
                         components.map((key) => [key, { deletionProtection: false }]),
                     );
-                    await assertProtectedUntil(stack, components.length, buildProgram(recorded, home, off));
+                    await withRecordedHsms(stack, () =>
+                        assertProtectedUntil(stack, components.length, buildProgram(recorded, home, off)),
+                    );
                 });
             });
         }

@@ -10,6 +10,7 @@ import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { callJson, callQuery } from "../../../tools/services/aws/moto-calls";
 import { hsmRequest } from "./hsm-control-plane";
 import { declareGroup, listElements, ACCOUNT_CALLS } from "../aws/lives/account";
+import { setEnvironment } from "../shared/environment";
 import type { Life } from "../aws/lives/life";
 
 const CLUSTERS = z.object({
@@ -44,7 +45,9 @@ export const HSM_CLUSTER: Life<Facts> = {
     deployer: { names: {}, otherCalls: ACCOUNT_CALLS },
     lockout: "another security group for its only client",
     ownCase: "does not report success for a password that KMS has not accepted",
-    prepare({ aws, directory }) {
+    prepare({ aws, directory, onEnd }) {
+        // The program runs in this process, and asks AWS for the HSMs itself.
+        onEnd(setEnvironment(aws.environment));
         const request = hsmRequest(directory);
         const signed = signRequest(directory, request);
         const service = createCloudHsm(aws.url, request);

@@ -9,6 +9,9 @@ import { z } from "zod";
 import { listen } from "../../../emulators/shared/listening";
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { readRequestPublicKey } from "../../../provider/pki/x509/request";
+import { toExportedState } from "../../../provider/engine/exported-state";
+import type { EngineStack } from "../../../tools/pulumi/engine";
+import { withEnvironment } from "../shared/environment";
 import type { HookRequest } from "../../../tools/pulumi/plugins/aws/hook";
 
 const CLAIM = z.object({ ClusterId: z.string(), SignedCert: z.string(), TrustAnchor: z.string() });
@@ -111,4 +114,20 @@ export async function startHsmControlPlane(folder: string): Promise<HsmControlPl
         hsms: () => hsms.size,
         close,
     };
+}
+
+/** Tells a program in this process that AWS runs the HSMs in a recorded stack's state, which no mock has created. */
+export async function withRecordedHsms(stack: EngineStack, action: () => Promise<void>): Promise<void> {
+    const { resources } = toExportedState(await stack.exportState(), "the state");
+    const hsms = resources.filter(({ type }) => type === "aws:cloudhsmv2/hsm:Hsm");
+    const Hsms = hsms.map(({ id }) => ({ HsmId: id, State: "ACTIVE" }));
+    const answer = JSON.stringify({ Clusters: [{ ClusterId: hsms[0]?.outputs.clusterId, Hsms }] });
+    const { port, close } = await listen(createServer((_request, response) => response.end(answer)));
+    const environment = {
+        AWS_ENDPOINT_URL_CLOUDHSM_V2: `http://127.0.0.1:${port}`,
+        AWS_ACCESS_KEY_ID: "test",
+        AWS_SECRET_ACCESS_KEY: "test",
+        AWS_PROFILE: "",
+    };
+    await withEnvironment(environment, action).finally(close);
 }

@@ -19,6 +19,7 @@ import {
 import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
+import { setEnvironment } from "../shared/environment";
 import { callEc2 } from "../../../tools/services/aws/moto-calls";
 import { callIam, declareGroup, declareRole, listElements, listGrants } from "../aws/lives/account";
 import { hsmRequest } from "../cloudhsm/hsm-control-plane";
@@ -56,6 +57,8 @@ export async function openAws({
     });
     const aws = await startAwsMock(moto);
     onEnd(() => aws.end());
+    // A program runs in this process, and makes some calls itself.
+    onEnd(setEnvironment(aws.environment));
     let queue: Promise<unknown> = Promise.resolve();
     const watch: Handler = async (call, next) => {
         if (/^(Get|List|Describe)/.test(call.action) || calls.listLockedOut === undefined) return next();
