@@ -4,7 +4,7 @@ import { findHsmMismatch, HSM_TYPE } from "../../../provider/aws/hsms";
 import { getMocks } from "../../../provider/engine/classes/internals";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { connectAsProviderOf } from "../../shared/state/connect-provider";
+import { connectAsProviderOf } from "../../aws/connect-provider";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { ClusterPlan } from "./plan";
 

@@ -67,10 +67,7 @@ export function readGate(
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
-            "rules and access keys that were made elsewhere, even if the program once adopted them",
-            ...(hasSession
-                ? []
-                : ["a trusted session that was turned on elsewhere, which waives certificates"]),
+            "rules, access keys and a trusted session from elsewhere, even if the program once adopted them",
             ...otherRules.map((rule) => `who has access through the unmanaged rule ${rule}`),
         ],
         fix: FIX,

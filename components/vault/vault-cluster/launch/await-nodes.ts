@@ -7,7 +7,7 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vault/nodes/launch-failure";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { ArnScope } from "../../../shared/iam-policies";
-import { connectAsProviderOf } from "../../../shared/state/connect-provider";
+import { connectAsProviderOf } from "../../../aws/connect-provider";
 import { inform, warn } from "../../../shared/warn";
 import type { ClusterContext } from "../context";
 import type { ClusterPlan } from "../plan";

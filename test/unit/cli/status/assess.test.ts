@@ -279,7 +279,8 @@ describe("the screen", () => {
     });
 
     test("of a small stack has all that expires, as in docs/operate/stacks.md", () => {
-        const text = formatReport(assess(readReleasedState("session"), "2027-02-12"));
+        const state = without(readReleasedState("session"), "account-policy");
+        const text = formatReport(assess(state, "2027-02-12"));
         expect(text).not.toContain("(--details)");
         expect(readFileSync("docs/operate/stacks.md", "utf8")).toContain(text);
     });

@@ -1,8 +1,8 @@
 /** Connects to AWS as a resource's provider does, for a call that the provider has no function for. */
 import * as pulumi from "@pulumi/pulumi";
-import type { AwsApi } from "../../../provider/aws/api/calls";
-import { connectAsProvider } from "../../../provider/aws/api/provider-settings";
-import { readLastOutputs } from "./read-state";
+import type { AwsApi } from "../../provider/aws/api/calls";
+import { connectAsProvider } from "../../provider/aws/api/provider-settings";
+import { readLastOutputs } from "../shared/state/read-state";
 
 /** @param type any type of the AWS provider */
 export async function connectAsProviderOf(
