@@ -83,11 +83,18 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
 }
 
 /** The URNs of the progress entries that a refresh has read, and of the resources whose last write has failed. */
-export type RefreshSigns = Readonly<Record<"refreshed" | "failed", readonly string[]>>;
+export type RefreshSigns = Readonly<Record<"refreshed" | "failed", readonly string[]>> & {
+    /** As JSON, because Pulumi drops null. */
+    readonly pendingCreates: string;
+};
 
 export async function exportRefreshSigns(context: RunContext): Promise<RefreshSigns> {
-    const resources = await readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+    const [resources, pendingCreates] = await Promise.all([
+        readExport(context, [], (json) => graphSchema.parse(json).deployment.resources),
+        exportPendingCreates(context),
+    ]);
     return {
+        pendingCreates: JSON.stringify(pendingCreates),
         refreshed: resources.filter(({ id }) => id === PROGRESS_IDS.refreshed).map(({ urn }) => urn),
         failed: resources.filter(({ initErrors }) => (initErrors ?? []).length > 0).map(({ urn }) => urn),
     };
@@ -139,9 +146,7 @@ export function findHoldings(
             account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
             isRetained: retainOnDelete === true,
             isDeleted: pendingReplacement === true,
-            inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
-                SIGNATURE_KEY in Object(value) ? null : value,
-            ),
+            inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) => hideSecret(value)),
             position,
             dependents: resources
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
@@ -151,6 +156,37 @@ export function findHoldings(
         return external === true ? [] : [[urn, holding] as const];
     });
     return Object.fromEntries(entries);
+}
+
+/** A resource that Pulumi began to create. It never heard whether that succeeded, so no refresh finds the object. */
+export interface PendingCreate {
+    readonly urn: string;
+    readonly type: string;
+    /** Undefined if the parent has since left the state, or been renamed. */
+    readonly parent: string | undefined;
+    /** With the names that Pulumi has generated, and with null for each secret. */
+    readonly inputs: Readonly<Record<string, unknown>>;
+}
+
+/** Lists the pending creates, which include those of the running update. Pulumi keeps them until the user clears them. */
+export function exportPendingCreates(context: RunContext): Promise<readonly PendingCreate[]> {
+    return readExport(context, [], (json) => {
+        const { resources, pending_operations: operations } = graphSchema.parse(json).deployment;
+        return (operations ?? [])
+            .filter(({ type }) => type === "creating")
+            .map(({ resource: { urn, type, parent, inputs } }) => ({
+                urn,
+                type,
+                parent: resources.find((each) => each.urn === parent)?.urn,
+                inputs: Object.fromEntries(
+                    Object.entries(inputs ?? {}).map(([key, value]) => [key, hideSecret(value)]),
+                ),
+            }));
+    });
+}
+
+function hideSecret(value: unknown): unknown {
+    return SIGNATURE_KEY in Object(value) ? null : value;
 }
 
 /** @param parse returns undefined for the state of another stack */

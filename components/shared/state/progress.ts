@@ -25,6 +25,7 @@ import { announce } from "../../../provider/engine/classes/announce";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import { addDependencies } from "../chain";
 import { getRefusalState, type Guard } from "../guard";
+import { Leftovers } from "../leftovers/check";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
 import type { DeployedChild } from "./find-deployment";
@@ -48,6 +49,7 @@ export class Progress {
     private readonly declared: pulumi.Resource[] = [];
     private readonly pairs: Pair[] = [];
     private open: Pair | undefined;
+    private readonly leftovers = new Leftovers();
 
     /** @param onEnd receives the end entries, which a refused `destroy` must spare */
     constructor(
@@ -70,6 +72,7 @@ export class Progress {
         watched.add(resource);
         const pair = (this.open ??= this.declarePair());
         transformLast(resource, (child) => {
+            this.leftovers.watch(child);
             // The dependency also makes `destroy` delete the start after the children, and so after the end.
             const start = this.release(child, resource, pair).then(() => pair.start);
             const dependsOn = addDependencies(child.opts.dependsOn, start);
@@ -88,7 +91,8 @@ export class Progress {
         const isOutdated = entries.length === 0 && children.some(({ type }) => trustsState(type));
         if ((unfinished.length === 0 && !isOutdated) || mayGoWithoutState()) return;
         // Only an export has the ids and the errors, and what `up --refresh` has just read.
-        const { refreshed, failed } = await lookUpRefresh(`${name}:refresh`, parent);
+        const { refreshed, failed, pendingCreates } = await lookUpRefresh(`${name}:refresh`, parent);
+        await this.leftovers.load(pendingCreates, parent, children);
         const needsRefresh =
             unfinished.some(({ urn }) => !refreshed.includes(urn)) ||
             children.some(({ urn, type }) => hidesFailedWrite(type) && failed.includes(urn)) ||
@@ -122,7 +126,8 @@ export class Progress {
         const refusal = getRefusalState();
         // The run is about to fail.
         if (refusal.isRefused) return new Promise(() => undefined);
-        if (pair.writes.length === 0) refusal.cleanups.push(() => endPair(pair, []));
+        if (pair.writes.length === 0)
+            refusal.cleanups.push(() => endPair(pair, this.leftovers.areSettled() ? [] : undefined));
         pair.writes.push(hasSucceeded(child));
         await pair.storeStart();
     }
@@ -167,6 +172,7 @@ export class Progress {
         while (urns.length < this.declared.length)
             urns = await Promise.all(this.declared.map(({ urn }) => valueIfKnown(urn)));
         this.open = undefined;
+        await this.context.guard(() => this.leftovers.assertTakenOver());
         const declared = new Set(urns);
         const deletions = deployed.filter(({ urn, type }) => trustsState(type) && !declared.has(urn));
         await endPair(pair, deletions.map(identifyChild));
@@ -175,7 +181,7 @@ export class Progress {
 
 const watched = new WeakSet<pulumi.Resource>();
 
-async function endPair(pair: Pair, deletions: readonly string[]): Promise<void> {
+async function endPair(pair: Pair, deletions: readonly string[] | undefined): Promise<void> {
     const results = await Promise.all(pair.writes);
     await pair.storeEnd(results.includes(false) ? undefined : deletions);
 }

@@ -9,7 +9,7 @@ import { checkInputs } from "../../engine/inputs";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { NOTHING_CHANGED, PartialFailure, type CreateResult, type ResourceType } from "../../engine/resource";
 import { errorCode } from "../../shared/error-code";
-import { narrowAccess, withoutAuthority } from "../lockout/account-access";
+import { narrowAccess, withoutAuthority, type ApiRule } from "../lockout/account-access";
 import type { Calls } from "../api/calls";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { getProtectedForDeletion } from "../lockout/protected-identities";
@@ -17,6 +17,9 @@ import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificat
 import { createOnce, isRefusedByRules, type CallOptions, type OutscaleApi } from "../api/client";
 import { deleteOnce } from "../api/exactly-once";
 import { READ_CACHE_MS } from "../read-cache";
+import { readRules } from "../rule/rule-calls";
+import { deleteRuleSafely } from "../rule/safe-changes";
+import { isSiblingDescription } from "./siblings";
 import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
 import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
@@ -124,14 +127,19 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         if (live === undefined || isStillDeclared(live, Cas, declared, isSameCa)) return;
         if (state.foundDescription === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
         if (state.foundDescription !== undefined) return updateDescription(api, id, state.foundDescription);
-        await assertUnusedByRules(api, id);
+        const rules = (await readRules(api)).filter(({ CaIds }) => CaIds.includes(id));
+        // Pulumi has deleted the rules that it knows, so an interrupted update has created these.
+        const leftovers = rules.filter(
+            ({ CaIds, Description }) => CaIds.length === 1 && isSiblingDescription(state, Description),
+        );
+        if (rules.length > leftovers.length) throw stillNamedError(id, rules);
         const apiContext = { ...context, client: api };
         const protectedIdentities =
             state.plan === undefined
                 ? state.protect
                 : await getProtectedForDeletion(id, state, ca.token, apiContext);
-        const remove = () => api.call("DeleteCa", { CaId: id });
-        const exists = async () => (await readCa(api, id)) !== undefined;
+        for (const { ApiAccessRuleId } of leftovers)
+            await deleteRuleSafely(ApiAccessRuleId, { current: protectedIdentities }, apiContext);
         // Delete only if every protected identity can still call the API afterwards.
         await narrowAccess(apiContext, {
             action: `delete the CA ${id}`,
@@ -139,7 +147,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
             current: protectedIdentities,
             isUndeclared: true,
             simulate: ({ rules }) => withoutAuthority(rules, id),
-            execute: () => deleteOnce({ remove, exists }),
+            execute: () => removeCa(api, id),
         });
     },
 };
@@ -227,11 +235,16 @@ async function updateDescription(api: OutscaleApi, id: string, description: stri
     await api.call("UpdateCa", { CaId: id, Description: description });
 }
 
-async function assertUnusedByRules(api: OutscaleApi, id: string): Promise<void> {
-    const { ApiAccessRules } = await api.call("ReadApiAccessRules", {});
-    const ruleIds = ApiAccessRules.flatMap((rule) => (rule.CaIds.includes(id) ? rule.ApiAccessRuleId : []));
-    if (ruleIds.length === 0) return;
-    throw new PortcullisError({
+export function removeCa(api: OutscaleApi, id: string): Promise<void> {
+    return deleteOnce({
+        remove: () => api.call("DeleteCa", { CaId: id }),
+        exists: async () => (await readCa(api, id)) !== undefined,
+    });
+}
+
+function stillNamedError(id: string, rules: readonly ApiRule[]): PortcullisError {
+    const ruleIds = rules.map(({ ApiAccessRuleId }) => ApiAccessRuleId);
+    return new PortcullisError({
         code: "Lockout",
         problem: `Refused to delete the CA ${id}: the access rules ${ruleIds.join(", ")} still name it.`,
         remedy:

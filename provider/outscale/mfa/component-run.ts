@@ -25,8 +25,10 @@ export class ComponentRun {
     readonly checkedRules = new Set<string>();
     readonly diffedRuleIds = new Set<string>();
 
-    /** From final-proof.ts: the ids of the rules that the proofs list, or used to. */
+    /** From final-proof.ts: the ids of the rules that the proofs list or used to, and of those left over. */
     readonly listedRuleIds = new Set<string>();
+    /** The CAs that an interrupted update has created, and that the state does not have. */
+    leftoverCaIds: readonly string[] = [];
     /** The table of who has access, to print once the final proof has passed. */
     report?: readonly Message[];
 }

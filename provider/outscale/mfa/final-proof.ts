@@ -31,6 +31,8 @@ import { restoreRules } from "../rule/retired-api-access-rule";
 import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
 import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
+import { findLeftovers } from "./leftovers";
+import { removeCa } from "../ca/ca";
 import { readHints, type Hints } from "./hints";
 import { describeHandovers } from "../certificates/handover";
 
@@ -42,7 +44,7 @@ export const accountMfaProof: ResourceType<ProofInputs, ProofState, OutscaleApi>
 
     checkInRun(inputs, oldInputs, context) {
         const hints = readHints(inputs);
-        if (hints !== undefined) return Promise.resolve(checkFinalProof(inputs, oldInputs, hints, context));
+        if (hints !== undefined) return checkFinalProof(inputs, oldInputs, hints, context);
         // This is not the final proof, which has hints (extra inputs from AccountMfa). Record this earlier proof's rule
         // ids anyway, in case the last deployment failed between the two proofs.
         const component = typeof inputs.plan === "string" ? getComponentRun(inputs.plan, context) : undefined;
@@ -53,10 +55,12 @@ export const accountMfaProof: ResourceType<ProofInputs, ProofState, OutscaleApi>
     async drift(id, state, inputs, context) {
         const diff = (await apiAccessProof.drift?.(id, state, inputs, context)) ?? NOTHING_CHANGED;
         if (inputs.component === undefined || diff.changed.length > 0) return diff;
-        // Report a change if there are dropped rules, so that Pulumi calls `update`, which deletes them.
+        // Report a change if there are dropped rules or leftovers, so that Pulumi calls `update`, which deletes them.
         const component = getComponentRun(inputs.component, context);
-        if (isCompleteRun(component) && (await findDroppedRules(inputs, component, context)).length > 0)
-            return { changed: ["otherRules"], replaces: [] };
+        const dropped = isCompleteRun(component)
+            ? [...(await findDroppedRules(inputs, component, context)), ...component.leftoverCaIds]
+            : [];
+        if (dropped.length > 0) return { changed: ["otherRules"], replaces: [] };
         printReport(component, context);
         return diff;
     },
@@ -98,17 +102,20 @@ function checkProof(
     return apiAccessProof.check(inputs, now, dropDeletedRules(oldInputs, inputs.rules, liveIds));
 }
 
-function checkFinalProof(
+async function checkFinalProof(
     inputs: UncheckedInputs,
     oldInputs: UncheckedInputs,
     hints: Hints,
     context: ApiContext,
-): CheckResult<ProofInputs> {
+): Promise<CheckResult<ProofInputs>> {
     const component = getComponentRun(hints.component, context);
     const protect = dropConfirmedLockouts(parseValidItems(namedSchema, oldInputs.protect), context);
     const result = checkProof(inputs, { ...oldInputs, protect }, component, context.now());
     if (result.failures.length > 0) return result;
     recordRuleIds(component, inputs, oldInputs);
+    const leftovers = await findLeftovers(hints.component, context);
+    for (const id of leftovers.ruleIds) component.listedRuleIds.add(id);
+    component.leftoverCaIds = leftovers.caIds;
     const { planSnapshot } = component;
     const table = planSnapshot && describeAccessChange(planSnapshot, listRuleIds(component));
     const { isDeployment } = context.declared;
@@ -196,6 +203,8 @@ async function finishDeployment(
         await restoreRules(previous.restores.filter(isKeptAgain), apiContext);
         for (const id of await findDroppedRules(state, component, context))
             await deleteRuleSafely(id, { current: state.protect, previous: previous.protect }, apiContext);
+        for (const id of component.leftoverCaIds)
+            if (!apiContext.client.claimedIds.has(id)) await removeCa(apiContext.client, id);
         // Delete the temporary rules and authorities that were created to test a change for lock-outs.
         await removeTrialObjects(apiContext.client);
     }

@@ -12,7 +12,7 @@ import { findInitialisedStatus } from "../initialization/init-call";
 import { quoteArgument } from "../../shared/text/naming";
 
 /** One short attempt: a preview must not wait for a cluster that is down or behind a closed tunnel. */
-const PROBE_OPTIONS: VaultClientOptions = { retryWindowMs: 0, timeoutMs: 3_000 };
+export const PROBE_OPTIONS: VaultClientOptions = { retryWindowMs: 0, timeoutMs: 3_000 };
 
 /**
  * Reads the seal status, which contains the cluster id and needs no token. Returns undefined if the call fails. A

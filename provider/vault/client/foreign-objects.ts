@@ -47,7 +47,7 @@ export async function assertNewRolesFree(
     throwIfAny(inputs.address, await findForeignRoles(session, added));
 }
 
-function listRoleNames({ administrators, node }: VaultInitializationInputs): readonly string[] {
+export function listRoleNames({ administrators, node }: VaultInitializationInputs): readonly string[] {
     return [...administrators.map(getRoleName), ...(node === undefined ? [] : [NODE_ROLE])];
 }
 

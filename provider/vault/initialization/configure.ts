@@ -68,11 +68,7 @@ export async function listUndeclaredRoles(
     return keys.filter((name) => name.startsWith(ROLE_PREFIX) && !declared.includes(name));
 }
 
-export async function removeNodeRole(session: Session): Promise<void> {
-    await removeRole(session, NODE_ROLE);
-}
-
-async function removeRole({ server, token }: Session, name: string): Promise<void> {
+export async function removeRole({ server, token }: Session, name: string): Promise<void> {
     await server.call("DELETE", `auth/cert/certs/${name}`, anySchema, { token, acceptStatuses: [404] });
 }
 

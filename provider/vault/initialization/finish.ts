@@ -18,8 +18,9 @@ import { readSealStatus } from "../client/node-status";
 import {
     configureCluster,
     enableAdministratorLogin,
+    NODE_ROLE,
     removeAdministrator,
-    removeNodeRole,
+    removeRole,
     removeUndeclaredAdministrators,
     UNDECLARED_ADMINISTRATORS,
     listUndeclaredRoles,
@@ -28,14 +29,16 @@ import {
     writeRole,
 } from "./configure";
 import { VaultRefusal } from "../client/errors";
-import { assertNamesFree, assertNewRolesFree } from "../client/foreign-objects";
+import { assertNamesFree, assertNewRolesFree, listRoleNames } from "../client/foreign-objects";
 import { assertRolesKept, readDriftedRoles, revokeFormerAccess } from "./former-administrators";
 import { sharesUndeliveredError, lockedOutError } from "./init-call";
 import type { VaultInitializationInputs } from "./inputs";
 import type { VaultInitializationState } from "./state";
 import {
     pickShareDelivery,
+    digestConfiguration,
     ensureRecordMount,
+    findUnstoredUpdate,
     readRecord,
     writeRecord,
     type ShareDelivery,
@@ -282,21 +285,28 @@ export async function updateCluster(options: UpdateOptions): Promise<void> {
     await assertNewRolesFree(session, inputs, last);
     await ensureRecordMount(session);
     const record = await readRecord(session);
+    const roles = listRoleNames(inputs);
+    const leftovers = (findUnstoredUpdate(record, last)?.roles ?? []).filter(
+        (name) => !roles.includes(name) && !listRoleNames(last).includes(name),
+    );
+    const finished = { ...pickShareDelivery(record), owner: inputs.owner, complete: true };
+    await writeRecord(session, { ...finished, ...record, update: { roles: [...roles, ...leftovers] } });
     const driftedRoles = await readDriftedRoles(session, inputs);
     await configureCluster(session, inputs);
     if (currentAdmin !== undefined) await verifyLoginOrRollBack(options, currentAdmin);
     for (const admin of removed) await removeAdministrator(session, admin);
+    for (const name of leftovers) await removeRole(session, name);
     await revokeRoleTokens(session, [
+        ...leftovers,
         ...findChangedOrRemoved(previous, declared).map(getRoleName),
         ...driftedRoles.keys(),
     ]);
     if (currentAdmin !== undefined && !inputs.adopt && last.drifted.includes(UNDECLARED_ADMINISTRATORS))
         await removeUndeclaredAdministrators(session, inputs);
     // `node` configures the role with which the cluster's own nodes sign in.
-    if (last.node !== undefined && inputs.node === undefined) await removeNodeRole(session);
+    if (last.node !== undefined && inputs.node === undefined) await removeRole(session, NODE_ROLE);
     await revokeLeftoverRootTokens(options, record?.rootAccessor);
-    if (record?.owner !== inputs.owner || record.rootAccessor !== undefined)
-        await writeRecord(session, { ...pickShareDelivery(record), owner: inputs.owner, complete: true });
+    await writeRecord(session, { ...finished, update: { digest: digestConfiguration(inputs), roles } });
 }
 
 /** Revokes the recovery token and any root token left by an interrupted run, after verifying the permissions. */

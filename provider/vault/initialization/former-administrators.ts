@@ -9,7 +9,7 @@ import {
     NODE_ROLE,
     readRole,
     removeAdministrator,
-    removeNodeRole,
+    removeRole,
     removeUndeclaredAdministrators,
 } from "./configure";
 import type { VaultInitializationInputs } from "./inputs";
@@ -70,5 +70,5 @@ export async function revokeFormerAccess(
     if (inputs.node !== undefined || (inputs.adopt && lastInputs?.node === undefined)) return;
     // Remove the role only if its policy shows that this package created it.
     if (hasProperties(await readRole(session, NODE_ROLE), { token_policies: [NODE_POLICY] }))
-        await removeNodeRole(session);
+        await removeRole(session, NODE_ROLE);
 }

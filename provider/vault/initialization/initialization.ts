@@ -20,6 +20,7 @@ import {
 import { readHealth, readSealStatus } from "../client/node-status";
 import type { NodeObservation } from "../client/condition";
 import { detectDrift } from "./configure";
+import { hasUnstoredUpdate } from "../client/unstored-update";
 import type { VaultAccess } from "../client/connect";
 import { DEVELOPMENT_RECOVERY, withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
@@ -108,6 +109,11 @@ export const vaultInitialization: ResourceType<
         if (changed.length === 0 && needsShareUpdate(state, inputs)) changed.push("shareStep");
         const note = describeNextStep(state, inputs);
         return { changed, replaces: [], ...(note !== undefined && { note }) };
+    },
+
+    async drift(_id, state, inputs, context) {
+        const isStale = await hasUnstoredUpdate(state, withDevelopmentIdentity(context, inputs));
+        return { changed: isStale ? ["drifted"] : [], replaces: [] };
     },
 
     async create(inputs, context) {

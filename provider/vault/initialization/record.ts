@@ -1,8 +1,10 @@
-/** Reads and writes the initialisation record: a Vault KV entry that lets an interrupted initialisation resume. */
+/** Reads and writes the initialisation record: a Vault KV entry that lets an interrupted run resume. */
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
 import { anySchema } from "../client/client";
 import { VaultRefusal } from "../client/errors";
+import { digestValue } from "../../shared/access/confirmation";
+import type { VaultInitializationInputs } from "./inputs";
 import { RECORD_MOUNT } from "./policies";
 import type { Session } from "../client/session";
 
@@ -36,6 +38,30 @@ export interface InitializationRecord extends ShareDelivery {
     readonly complete: boolean;
     /** The accessor of a root token that must still be revoked. */
     readonly rootAccessor?: string | undefined;
+    /** The last update. Pulumi's state shows nothing of one that failed or was killed. */
+    readonly update?: RecordedUpdate | undefined;
+}
+
+interface RecordedUpdate {
+    /** Identifies the configuration that it has written. Absent until it has written all. */
+    readonly digest?: string | undefined;
+    /** The `cert` roles that it may have left. */
+    readonly roles: readonly string[];
+}
+
+export function digestConfiguration(inputs: VaultInitializationInputs): string {
+    const { administrators, node, nodes, autopilot, auditDevices } = inputs;
+    return digestValue({ administrators, node, nodes, autopilot, auditDevices });
+}
+
+/** Returns the cluster's last update, unless that is the one that the state has. */
+export function findUnstoredUpdate(
+    record: InitializationRecord | undefined,
+    state: VaultInitializationInputs,
+): RecordedUpdate | undefined {
+    // Another stack that has taken the cluster over must keep its administrators.
+    if (record?.owner !== state.owner) return undefined;
+    return record.update?.digest === digestConfiguration(state) ? undefined : record.update;
 }
 
 export const RECORD_DESCRIPTION = "pulumi-portcullis: how this cluster was initialised";
@@ -45,6 +71,7 @@ const recordSchema = z.object({
     owner: z.string(),
     complete: z.boolean(),
     rootAccessor: z.string().optional(),
+    update: z.object({ digest: z.string().optional(), roles: z.array(z.string()) }).optional(),
     encryptedShares: z.array(z.string()).optional(),
     pgpFingerprints: z.array(z.string()).optional(),
     shareSecrets: z.array(z.string()).optional(),

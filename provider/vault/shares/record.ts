@@ -26,6 +26,6 @@ export async function writeSharesRecord(session: Session, record: SharesRecord):
     });
     const initialization = await readRecord(session);
     if (initialization === undefined || isSameDelivery(initialization, record.live)) return;
-    const { owner, complete, rootAccessor } = initialization;
-    await writeRecord(session, { owner, complete, rootAccessor, ...pickShareDelivery(record.live) });
+    const { owner, complete, rootAccessor, update } = initialization;
+    await writeRecord(session, { owner, complete, rootAccessor, update, ...pickShareDelivery(record.live) });
 }

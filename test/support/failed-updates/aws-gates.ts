@@ -7,48 +7,66 @@ import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../
 import { HsmCluster } from "../../../sdk/cloudhsm";
 import { VaultCluster } from "../../../sdk/vault";
 import { findPulumi } from "../../../tools/pulumi/cli";
-import { openStack, type EngineStack } from "../../../tools/pulumi/engine";
+import { openStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
 import { startAwsMock, type AwsMock } from "../../../tools/services/aws/mock";
-import {
-    errorResponse,
-    findElementContent,
-    type AwsCall,
-    type Handler,
-} from "../../../tools/services/aws/mock/calls";
+import { errorResponse, findElementContent, type Handler } from "../../../tools/services/aws/mock/calls";
 import { createCloudHsm } from "../../../tools/services/aws/mock/cloudhsm";
 import { NETWORK } from "../../../tools/services/aws/mock/network";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { setEnvironment } from "../shared/environment";
-import { callEc2 } from "../../../tools/services/aws/moto-calls";
-import { callIam, declareGroup, declareRole, listElements, listGrants } from "../aws/lives/account";
+import { callEc2, REGION } from "../../../tools/services/aws/moto-calls";
+import { awsCliIn } from "../aws/aws-cli";
+import {
+    callIam,
+    declareGroup,
+    declareRole,
+    listElements,
+    listGrants,
+    listRoles,
+} from "../aws/lives/account";
 import { hsmRequest } from "../cloudhsm/hsm-control-plane";
 import { clusterArgs, tlsFiles } from "../vault/cluster/cluster-arguments";
 import { carryOutRefreshes } from "../vault/cluster/mock-refreshes";
 import { requireProviders } from "../shared/providers";
 import { foundOrSkip } from "../shared/skip";
-import { listMissing, type GateCase, type Surroundings } from "./suite";
+import { listMissing, type GateCase, type RunningGate, type Surroundings } from "./suite";
 
 const ROOT = resolve(__dirname, "../../..");
 /** The parameters that tell two writes of one change apart, and that are the same in every run. */
 const NAMING = /^(RoleName|PolicyArn|GroupName|IpPermissions\.1\.IpRanges\.1\.CidrIp)$/;
 
-function deleteCreated(aws: AwsMock, { action, form }: AwsCall, answer: string): Promise<string> {
-    const { RoleName, PolicyName, PolicyArn, GroupId = findElementContent(answer, "groupId") ?? "" } = form;
-    if (action === "CreateRole") return callIam(aws, "DeleteRole", { RoleName });
-    if (action === "PutRolePolicy") return callIam(aws, "DeleteRolePolicy", { RoleName, PolicyName });
-    if (action === "AttachRolePolicy") return callIam(aws, "DetachRolePolicy", { RoleName, PolicyArn });
-    if (action !== "AuthorizeSecurityGroupIngress")
-        return callEc2(aws.url, "DeleteSecurityGroup", { GroupId });
-    const rule = findElementContent(answer, "securityGroupRuleId") ?? "";
-    return callEc2(aws.url, "RevokeSecurityGroupIngress", { GroupId, "SecurityGroupRuleId.1": rule });
+/** Lists whom each role trusts, its policies, and every ingress rule. */
+async function listAwsAccess(aws: AwsMock): Promise<string[]> {
+    const read = async (action: string, parameters: object, element: string) =>
+        listElements(decodeURIComponent(await callIam(aws, action, parameters)), element);
+    const roles = (await listRoles(aws)).map(async (RoleName) => {
+        const inline = (await read("ListRolePolicies", { RoleName }, "member")).map((PolicyName) =>
+            read("GetRolePolicy", { RoleName, PolicyName }, "PolicyDocument"),
+        );
+        const parts = await Promise.all([
+            read("GetRole", { RoleName }, "AssumeRolePolicyDocument"),
+            read("ListAttachedRolePolicies", { RoleName }, "PolicyArn"),
+            ...inline,
+        ]);
+        return parts.flat().map((part) => `${RoleName}: ${part}`);
+    });
+    const rules = (await callEc2(aws.url, "DescribeSecurityGroupRules", {}))
+        .split("<securityGroupRuleId>")
+        .filter((rule) => rule.includes("<isEgress>false<"))
+        .map((rule) =>
+            ["groupId", "fromPort", "cidrIpv4"].flatMap((name) => listElements(rule, name)).join(" "),
+        );
+    return [...(await Promise.all(roles)).flat(), ...rules].sort();
 }
+
+type AwsGate = Pick<RunningGate<string>, "stack" | "listAccess" | "shellEnvironment">;
 
 export async function openAws({
     calls,
     hook,
     onEnd,
-}: Surroundings): Promise<{ aws: AwsMock; stack: EngineStack; directory: string }> {
+}: Surroundings): Promise<AwsGate & { aws: AwsMock; directory: string }> {
     const moto = foundOrSkip(hook, await findMoto());
     await requireProviders(hook, "aws");
     const directory = mkdtempSync(join(tmpdir(), "portcullis-failed-"));
@@ -70,7 +88,7 @@ export async function openAws({
         const response = queue.then(async () => {
             if (!calls.admit(name)) return errorResponse(call, "AccessDenied", "Denied by the test.", 403);
             const answer = await next();
-            await calls.check(name, () => deleteCreated(aws, call, answer.body.toString()));
+            await calls.check(name);
             return answer;
         });
         queue = response;
@@ -88,7 +106,20 @@ export async function openAws({
         plugins,
         timeoutMs: 400_000,
     };
-    return { aws, directory, stack: await openStack({ ...options, program: () => Promise.resolve() }) };
+    foundOrSkip(hook, await awsCliIn(join(directory, "cli")));
+    return {
+        aws,
+        directory,
+        stack: await openStack({ ...options, program: () => Promise.resolve() }),
+        listAccess: () => listAwsAccess(aws),
+        shellEnvironment: {
+            ...aws.environment,
+            AWS_DEFAULT_REGION: REGION,
+            AWS_EC2_METADATA_DISABLED: "true",
+            HOME: directory,
+            PATH: join(directory, "cli"),
+        },
+    };
 }
 
 const managed = (name: string): string => `arn:aws:iam::aws:policy/${name}`;
@@ -105,7 +136,9 @@ const FEDERATION_CHANGES = [
     "another role",
 ] as const;
 
-export const FEDERATION: GateCase<(typeof FEDERATION_CHANGES)[number]> = {
+export const FEDERATION: GateCase<
+    (typeof FEDERATION_CHANGES)[number] | "a second policy" | "a wider policy"
+> = {
     gate: "FederatedCredentials",
     changes: FEDERATION_CHANGES,
     samples: {
@@ -113,19 +146,24 @@ export const FEDERATION: GateCase<(typeof FEDERATION_CHANGES)[number]> = {
         "another ARN": `AttachRolePolicy ${managed("PowerUserAccess")} deploy`,
         "a policy that is split": "PutRolePolicy ops queues",
     },
+    killedChanges: ["a second policy", "a wider policy", "another ARN", "another subject", "another role"],
+    kill: ["a second policy", "PutRolePolicy ops everything"],
     async open(surroundings) {
-        const { aws, stack } = await openAws(surroundings);
+        const { aws, ...gate } = await openAws(surroundings);
         const read = async (action: string, parameters = {}) =>
             decodeURIComponent(await callIam(aws, action, parameters));
         return {
-            stack,
+            ...gate,
             declare(change) {
                 const label = change === "another policy" ? "power" : "all";
                 const isSwapped = change === "another policy" || change === "another ARN";
                 const inlinePolicies: Record<string, object> =
                     change === "a policy that is split"
                         ? { work: allow("s3:*"), queues: allow("sqs:*") }
-                        : { work: allow("s3:*", "sqs:*") };
+                        : {
+                              work: allow("s3:*", "sqs:*", ...(change === "a wider policy" ? ["kms:*"] : [])),
+                              ...(change === "a second policy" && { everything: allow("*") }),
+                          };
                 new FederatedCredentials("sso", {
                     oidc: {
                         issuer: "https://sso.example.org",
@@ -182,22 +220,29 @@ async function listSources({ url }: AwsMock, port: number): Promise<string[]> {
         .map((rule) => findElementContent(rule, "cidrIpv4") ?? "a group");
 }
 
-export const HSM: GateCase<"another client"> = {
+export const HSM: GateCase<"another client" | "a second client" | "a client that is swapped"> = {
     gate: "HsmCluster",
     changes: ["another client"],
     // The verdict is unknown then.
     samples: { "another client": "CreateSecurityGroup pipeline" },
+    killedChanges: ["a second client", "a client that is swapped"],
+    kill: ["a second client", "AuthorizeSecurityGroupIngress"],
     async open(surroundings) {
-        const { aws, stack, directory } = await openAws(surroundings);
+        const { aws, directory, ...gate } = await openAws(surroundings);
         aws.use(createCloudHsm(aws.url, hsmRequest(directory)).handlers);
         return {
-            stack,
+            ...gate,
             declare(change, confirmation) {
-                const runner = declareGroup("runner").id;
+                const [runner, spare] = [declareGroup("runner").id, declareGroup("spare").id];
+                const clients = {
+                    "the first version": () => ({ runner }),
+                    "another client": () => ({ pipeline: declareGroup("pipeline").id }),
+                    "a second client": () => ({ runner, spare }),
+                    "a client that is swapped": () => ({ runner: spare }),
+                };
                 new HsmCluster("hsm", {
                     subnetIds: NETWORK.subnets.slice(0, 2).map(({ id }) => id),
-                    clientSecurityGroupIds:
-                        change === undefined ? { runner } : { pipeline: declareGroup("pipeline").id },
+                    clientSecurityGroupIds: clients[change ?? "the first version"](),
                     ...confirmation,
                 });
             },
@@ -207,16 +252,24 @@ export const HSM: GateCase<"another client"> = {
     },
 };
 
-export const CLUSTER: GateCase<"a range that is split"> = {
+const CLIENT_RANGES = {
+    "a range that is split": ["10.0.0.0/17", "10.0.128.0/17"],
+    "a second range": ["10.0.0.0/16", "10.9.0.0/16"],
+    "a wider range": ["10.0.0.0/15"],
+};
+
+export const CLUSTER: GateCase<keyof typeof CLIENT_RANGES> = {
     gate: "VaultCluster",
     changes: ["a range that is split"],
     samples: { "a range that is split": "AuthorizeSecurityGroupIngress 10.0.0.0/17" },
+    killedChanges: ["a second range", "a wider range", "a range that is split"],
+    kill: ["a second range", "AuthorizeSecurityGroupIngress 10.9.0.0/16"],
     async open(surroundings) {
-        const { aws, stack } = await openAws(surroundings);
+        const { aws, ...gate } = await openAws(surroundings);
         carryOutRefreshes(aws);
         const tls = await tlsFiles();
         return {
-            stack,
+            ...gate,
             declare(change) {
                 new VaultCluster("vault", {
                     ...clusterArgs({ ...tls, privateKey: pulumi.secret(tls.privateKey) }),
@@ -224,7 +277,7 @@ export const CLUSTER: GateCase<"a range that is split"> = {
                     image: { id: aws.imageId },
                     subnets: NETWORK.subnets.map(({ id, availabilityZone }) => ({ id, availabilityZone })),
                     clients: {
-                        cidrs: change === undefined ? ["10.0.0.0/16"] : ["10.0.0.0/17", "10.0.128.0/17"],
+                        cidrs: change === undefined ? ["10.0.0.0/16"] : CLIENT_RANGES[change],
                     },
                     protect: ["10.0.4.7", "10.0.200.7"],
                 });
@@ -232,7 +285,7 @@ export const CLUSTER: GateCase<"a range that is split"> = {
             async listLockedOut() {
                 const sources = await listSources(aws, 8200);
                 const admits = (half: string): boolean =>
-                    sources.includes(half) || sources.includes("10.0.0.0/16");
+                    [half, "10.0.0.0/16", "10.0.0.0/15"].some((range) => sources.includes(range));
                 return listMissing({
                     "10.0.4.7": admits("10.0.0.0/17"),
                     "10.0.200.7": admits("10.0.128.0/17"),
@@ -242,7 +295,7 @@ export const CLUSTER: GateCase<"a range that is split"> = {
     },
 };
 
-type RoleChange = "another label" | "a label that passes to another role";
+type RoleChange = "another label" | "a label that passes to another role" | "a second role";
 
 /** @param argument what the names of the roles' policies contain */
 function describeRoles(
@@ -254,13 +307,16 @@ function describeRoles(
         gate,
         changes: ["another label", "a label that passes to another role"],
         samples: { "another label": `PutRolePolicy master ssh-${argument}-primary` },
+        killedChanges: ["a second role", "a label that passes to another role"],
+        kill: ["a second role", `PutRolePolicy other ssh-${argument}-second`],
         async open(surroundings) {
-            const { aws, stack } = await openAws(surroundings);
+            const { aws, ...gate } = await openAws(surroundings);
             return {
-                stack,
+                ...gate,
                 declare(change) {
                     const [master, other] = [declareRole("master").name, declareRole("other").name];
                     if (change === undefined) declare({ main: master });
+                    else if (change === "a second role") declare({ main: master, second: other });
                     else declare({ primary: master, ...(change !== "another label" && { main: other }) });
                 },
                 listLockedOut: async () =>

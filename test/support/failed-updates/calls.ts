@@ -13,8 +13,6 @@ export class WatchedCalls {
     /** A sentence for each write after which somebody was locked out. */
     public readonly lockouts: string[] = [];
     public hasStruck = false;
-    /** Deletes the object whose creation the killed engine never heard of. */
-    public deleteOrphan: (() => Promise<unknown>) | undefined;
     /** Unset during the first deployment, before which nobody gets in. */
     public listLockedOut: (() => Promise<readonly string[]>) | undefined;
     #fault: Fault | undefined;
@@ -33,15 +31,9 @@ export class WatchedCalls {
         return this.#fault.kill !== undefined;
     }
 
-    /**
-     * Call it once the service has answered, and before the answer is passed on.
-     * @param deleteCreated deletes the object that the write may have created
-     */
-    public check(name: string, deleteCreated?: () => Promise<unknown>): Promise<void> {
-        if (name === this.#fault?.name) {
-            this.#fault.kill?.();
-            this.deleteOrphan = deleteCreated;
-        }
+    /** Call it once the service has answered, and before the answer is passed on. */
+    public check(name: string): Promise<void> {
+        if (name === this.#fault?.name) this.#fault.kill?.();
         const checked = (this.listLockedOut?.() ?? Promise.resolve([])).then(
             (lockedOut) =>
                 void this.lockouts.push(...lockedOut.map((who) => `${who} is locked out after ${name}`)),

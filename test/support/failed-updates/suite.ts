@@ -1,7 +1,8 @@
 /** Checks the promise of every gate on the real engine: between any two calls, everyone protected still gets in. */
 import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { promisify } from "node:util";
 import { after, before, describe, it } from "mocha";
-import { z } from "zod";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import type { EngineStack, UpOptions } from "../../../tools/pulumi/engine";
 import { changesOf, OPENING } from "../shared/deployment";
@@ -21,6 +22,10 @@ export interface RunningGate<Change extends string> {
     declare(change: Change | undefined, confirmation: { readonly allowLockout?: string }): void;
     /** Asks the service who of the protected callers has no whole way in. */
     listLockedOut(): Promise<readonly string[]>;
+    /** Asks the service who gets in, and to what. Two deployments of one program have the same list. */
+    listAccess(): Promise<readonly string[]>;
+    /** Lets a shell find the service's own command, and reach the service with it. */
+    readonly shellEnvironment?: Readonly<Record<string, string>>;
 }
 
 export interface GateCase<Change extends string = string> {
@@ -28,6 +33,10 @@ export interface GateCase<Change extends string = string> {
     readonly changes: readonly Change[];
     /** The changes that CI tries, each with the name of the write that fails. */
     readonly samples: Readonly<Partial<Record<Change, string>>>;
+    /** Changes that add, widen or swap access. Undoing them removes and narrows it. */
+    readonly killedChanges: readonly Change[];
+    /** The kill that CI tries and reverts: a change, and the write after which the engine dies. */
+    readonly kill: readonly [change: Change, write: string];
     open(surroundings: Surroundings): Promise<RunningGate<Change>>;
 }
 
@@ -36,9 +45,7 @@ export function listMissing(checks: Readonly<Record<string, boolean>>): string[]
     return Object.keys(checks).filter((who) => checks[who] !== true);
 }
 
-const stateSchema = z.object({
-    pending_operations: z.array(z.object({ type: z.string() })).default([]),
-});
+const MAX_REMEDIES = 4;
 
 /** Runs programs as a user does who follows the printed steps. */
 class Operator {
@@ -50,8 +57,8 @@ class Operator {
         private readonly calls: WatchedCalls,
     ) {}
 
-    /** Runs `up`, and again with the `allowLockout` that a refusal prints. Resolves to the error, or to "". */
-    async tryUp(change: string | undefined, options: UpOptions = {}): Promise<string> {
+    /** Runs `up`, and again after each remedy that a refusal prints. Resolves to the error, or to "". */
+    async tryUp(change: string | undefined, options: UpOptions = {}, remedies = 0): Promise<string> {
         const allowLockout = this.#confirmations.get(change);
         const program = this.buildProgram(change, allowLockout);
         const error = await this.gate.stack
@@ -59,15 +66,31 @@ class Operator {
             .then(() => "", String);
         await this.calls.settle();
         assert.deepEqual(this.calls.lockouts.splice(0), [], error);
+        if (remedies === MAX_REMEDIES) return error;
+        if (error.includes("--clear-pending-creates")) {
+            await this.deleteLeftovers(error);
+            return this.tryUp(change, options, remedies + 1);
+        }
         if (error.includes("pulumi up --refresh") && options.refresh !== true) {
             await repairState(this.gate.stack);
-            return this.tryUp(change, { ...options, refresh: true });
+            return this.tryUp(change, { ...options, refresh: true }, remedies + 1);
         }
         const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];
         if (printed === undefined || printed === allowLockout || this.calls.hasStruck) return error;
         await repairState(this.gate.stack);
         this.#confirmations.set(change, printed);
-        return this.tryUp(change, options);
+        return this.tryUp(change, options, remedies + 1);
+    }
+
+    /** Runs the printed commands. An object is not found if the engine died before it had sent the call. */
+    private async deleteLeftovers(error: string): Promise<void> {
+        const commands = new Set(error.match(/(?<=^ +)(\(export|aws|bao) .*/gm));
+        assert.notEqual(commands.size, 0, error);
+        for (const command of commands)
+            await promisify(exec)(command, { env: this.gate.shellEnvironment }).catch((failure: unknown) => {
+                assert.match(String(failure), /NoSuchEntity|NotFound/);
+            });
+        await this.gate.stack.refresh({ clearPendingCreates: true });
     }
 
     buildProgram(change: string | undefined, allowLockout?: string): () => Promise<void> {
@@ -83,8 +106,8 @@ class Operator {
         assert.deepEqual(await this.gate.listLockedOut(), []);
     }
 
-    /** Runs a change that the fault interrupts, and takes the manual's steps for after a crash. */
-    async interrupt(change: string, fault: Fault, options: UpOptions): Promise<string> {
+    /** Runs a change that the fault interrupts, and unlocks the stack. */
+    async interrupt(change: string | undefined, fault: Fault, options: UpOptions = {}): Promise<string> {
         const { stack } = this.gate;
         this.calls.reset(fault);
         const error = await this.tryUp(change, options);
@@ -97,9 +120,6 @@ class Operator {
         this.calls.reset();
         if (fault.kill !== undefined) await stack.cancel();
         await repairState(stack);
-        const pending = stateSchema.parse((await stack.exportState()).deployment).pending_operations;
-        if (pending.some(({ type }) => type === "creating")) await this.calls.deleteOrphan?.();
-        if (pending.length > 0) await stack.refresh({ clearPendingCreates: true });
         return error;
     }
 }
@@ -124,8 +144,8 @@ function useGate(
     return () => ({ gate, calls, user });
 }
 
-/** One failing grant, with `--continue-on-error`. */
-export function describeFailingGrant(gateCase: GateCase): void {
+/** One failing grant, with `--continue-on-error`, and one kill. */
+export function describeSamples(gateCase: GateCase): void {
     describe(`a failed update of ${gateCase.gate}`, function () {
         this.timeout(600_000);
         const open = useGate(gateCase);
@@ -135,6 +155,46 @@ export function describeFailingGrant(gateCase: GateCase): void {
                 assert.notEqual(await user.interrupt(change, { name }, { continueOnError: true }), "");
                 await user.deploy();
             });
+
+        const [change, name] = gateCase.kill;
+        it(`admits the same callers again, if ${change} is killed after ${name} and reverted`, async () => {
+            const { gate, user } = open();
+            const before = await gate.listAccess();
+            await user.interrupt(change, { name, kill: () => void gate.stack.kill() });
+            assert.notDeepEqual(await gate.listAccess(), before);
+            await user.deploy();
+            assert.deepEqual(await gate.listAccess(), before);
+        });
+    });
+}
+
+/** The engine dies after every write of every change, and of its undoing. Either program is deployed next. */
+export function describeKills(gateCase: GateCase): void {
+    describe(`killed updates of ${gateCase.gate}`, function () {
+        this.timeout(1_800_000);
+        const open = useGate(gateCase);
+        for (const change of gateCase.killedChanges)
+            for (const [from, to] of [
+                [undefined, change],
+                [change, undefined],
+            ])
+                it(`admits whom the next program declares, after ${to === undefined ? "undoing " : ""}${change}`, async () => {
+                    const { gate, calls, user } = open();
+                    await user.deploy(from);
+                    const before = await gate.listAccess();
+                    await user.deploy(to);
+                    const [writes, after] = [calls.names, await gate.listAccess()];
+                    assert.notDeepEqual(after, before);
+                    await user.deploy(from);
+                    for (const name of writes)
+                        for (const next of [to, from]) {
+                            await user.interrupt(to, { name, kill: () => void gate.stack.kill() });
+                            await user.deploy(next);
+                            const moment = `${next ?? "the first version"}, after a kill at ${name}`;
+                            assert.deepEqual(await gate.listAccess(), next === to ? after : before, moment);
+                            if (next === to) await user.deploy(from);
+                        }
+                });
     });
 }
 
@@ -173,16 +233,13 @@ export function describeSweep(gateCase: GateCase): void {
                         continueOnError: true,
                         target: [...targets, "**-access", "**:Anchor::**", "**-plan"],
                     }),
-                    // One step at a time, so that the interrupted create is the one that was struck.
-                    "a kill": () => ({ parallel: 1 }),
                 };
                 for (const [mode, getOptions] of Object.entries(modes))
                     it(`locks nobody out under ${mode}, and either program deploys afterwards`, async () => {
-                        const { gate, user } = open();
-                        const kill = mode === "a kill" ? () => void gate.stack.kill() : undefined;
+                        const { user } = open();
                         for (const name of writes)
                             for (const next of [change, undefined]) {
-                                await user.interrupt(change, { name, kill }, getOptions());
+                                await user.interrupt(change, { name }, getOptions());
                                 await user.deploy(next);
                                 if (next !== undefined) await user.deploy();
                             }

@@ -1,5 +1,5 @@
 /** The gates in Vault, on a real OpenBao. Who gets in is found out by signing in, or from the server's own objects. */
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { VaultInitialization, VaultPki } from "../../../sdk/vault";
@@ -20,30 +20,49 @@ import { listMissing, type GateCase, type Surroundings } from "./suite";
 /** These are sent as writes, but change nobody's access. */
 const SESSION_CALLS = /^\/v1\/(auth\/token\/|auth\/cert\/login|sys\/capabilities)/;
 
-function watchWrites(proxy: InterceptingProxy, calls: WatchedCalls, api?: VaultApi): void {
+function watchWrites(proxy: InterceptingProxy, calls: WatchedCalls): void {
     proxy.intercept(({ method = "", url = "" }) => {
         if (["GET", "LIST"].includes(method) || SESSION_CALLS.test(url)) return undefined;
-        const path = url.replace("/v1/", "");
-        const name = `${method} ${path}`;
+        const name = `${method} ${url.replace("/v1/", "")}`;
         if (!calls.admit(name)) return "deny";
         return (answer, outgoing) =>
             void bodyOf(answer).then(async (body) => {
-                await calls.check(name, api && (() => api.call("DELETE", path)));
+                await calls.check(name);
                 outgoing.writeHead(answer.statusCode ?? 500, answer.headers).end(body);
             });
     });
 }
 
+/** Lists every role of every auth method, the keys that a method trusts, and every policy. */
+async function listVaultAccess(api: VaultApi): Promise<string[]> {
+    const mounts = Object.keys(await api.ok("GET", "sys/auth"));
+    const folders = ["sys/policies/acl", ...mounts.map((mount) => `auth/${mount}role`)].map(
+        async (folder) => {
+            const { keys } = (await api.call("GET", `${folder}?list=true`)).data;
+            return (Array.isArray(keys) ? keys : []).map((key) => `${folder}/${String(key)}`);
+        },
+    );
+    const paths = [...mounts.map((mount) => `auth/${mount}config`), ...(await Promise.all(folders)).flat()];
+    const objects = paths.map(async (path) => {
+        const { modified: _modified, version: _version, ...data } = (await api.call("GET", path)).data;
+        return `${path}: ${JSON.stringify(data)}`;
+    });
+    return (await Promise.all(objects)).sort();
+}
+
 export async function openProxiedVault({ calls, hook, onEnd }: Surroundings) {
-    const vault = await openVault(foundOrSkip(hook, await findOpenBao()));
+    const program = foundOrSkip(hook, await findOpenBao());
+    const vault = await openVault(program);
     onEnd(() => vault.close());
     await requireProviders(hook, "vault");
     const proxy = await new InterceptingProxy(vault.server.url).open();
     onEnd(() => proxy.close());
     const api = new VaultApi(vault.server.url, vault.token);
-    watchWrites(proxy, calls, api);
+    watchWrites(proxy, calls);
     return {
         api,
+        listAccess: () => listVaultAccess(api),
+        shellEnvironment: { PATH: dirname(program.command), VAULT_ADDR: proxy.url, VAULT_TOKEN: vault.token },
         proxied: { token: vault.token, server: { ...vault.server, url: proxy.url } },
         stack: await openVaultStack(
             () => Promise.resolve(),
@@ -53,20 +72,26 @@ export async function openProxiedVault({ calls, hook, onEnd }: Surroundings) {
     };
 }
 
-export const SIGN_IN: GateCase<"another role" | "another key"> = {
+export const SIGN_IN: GateCase<"another role" | "another key" | "a second role" | "a second policy"> = {
     gate: "VaultAccess",
     changes: ["another role", "another key"],
     samples: { "another role": "PUT auth/jwt-main/role/store" },
+    killedChanges: ["a second role", "a second policy", "another role", "another key"],
+    kill: ["a second role", "PUT auth/jwt-main/role/batch"],
     async open(surroundings) {
-        const { api, proxied, stack } = await openProxiedVault(surroundings);
+        const { api, proxied, ...gate } = await openProxiedVault(surroundings);
         const issuer = "https://kubernetes.example.org";
         const [key, spare, next] = [createSigningKey("ec"), createSigningKey("ec"), createSigningKey("ec")];
         return {
-            stack,
+            ...gate,
             declare(change, confirmation) {
-                const role = { namespace: "shop", serviceAccount: "api", policies: ["default"] };
+                const policies = change === "a second policy" ? ["default", "payments"] : ["default"];
+                const role = { namespace: "shop", serviceAccount: "api", policies };
                 const publicKeys = [key.pem, (change === "another key" ? next : spare).pem];
-                const roles = { [change === "another role" ? "store" : "shop"]: role };
+                const roles = {
+                    [change === "another role" ? "store" : "shop"]: role,
+                    ...(change === "a second role" && { batch: { ...role, serviceAccount: "batch" } }),
+                };
                 void vaultAccessProgram(proxied, {
                     workloads: { main: { issuer, publicKeys, roles } },
                     ...confirmation,
@@ -85,24 +110,28 @@ export const SIGN_IN: GateCase<"another role" | "another key"> = {
     },
 };
 
-export const ISSUER: GateCase<"another client" | "another network"> = {
+export const ISSUER: GateCase<"another client" | "another network" | "a second client"> = {
     gate: "VaultPki",
     changes: ["another client", "another network"],
     samples: { "another client": "PUT sys/policies/acl/pki-jwt-sign" },
+    killedChanges: ["a second client", "another network", "another client"],
+    kill: ["a second client", "PUT sys/policies/acl/pki-jwt-sign"],
     async open(surroundings) {
-        const { api, proxied, stack } = await openProxiedVault(surroundings);
+        const { api, proxied, ...gate } = await openProxiedVault(surroundings);
         const address = proxied.server.url;
         const maySign = async (policy: unknown): Promise<boolean> =>
             String((await api.call("GET", `sys/policies/acl/${String(policy)}`)).data.policy).includes(
                 "/sign/",
             );
         return {
-            stack,
+            ...gate,
             declare(change, confirmation) {
                 const provider = new Provider("vault", { address, token: pulumi.secret(proxied.token) });
                 const boundCidrs = [change === "another network" ? "127.0.0.0/24" : "127.0.0.1/32"];
-                const clients =
-                    change === "another client" ? { workloads: {} } : { certManager: { boundCidrs } };
+                const clients = {
+                    ...(change !== "another client" && { certManager: { boundCidrs } }),
+                    ...((change === "another client" || change === "a second client") && { workloads: {} }),
+                };
                 const names = {
                     commonName: "Issuer",
                     organization: "Example",
@@ -126,10 +155,12 @@ export const ISSUER: GateCase<"another client" | "another network"> = {
     },
 };
 
-export const ADMINISTRATION: GateCase<"another key"> = {
+export const ADMINISTRATION: GateCase<"another key" | "a third key"> = {
     gate: "VaultInitialization",
     changes: ["another key"],
     samples: { "another key": "POST auth/cert/certs/administrator-carol" },
+    killedChanges: ["a third key", "another key"],
+    kill: ["a third key", "POST auth/cert/certs/administrator-carol"],
     async open({ calls, hook, onEnd }) {
         const scene = foundOrSkip(hook, await VaultScene.set(3));
         onEnd(() => scene.close());
@@ -155,8 +186,7 @@ export const ADMINISTRATION: GateCase<"another key"> = {
         return {
             stack,
             declare(change) {
-                const people: Record<string, typeof alice> =
-                    change === undefined ? { alice, bob } : { alice, carol };
+                const people = { alice, ...(change !== "another key" && { bob }), ...(change && { carol }) };
                 new VaultInitialization("vault", {
                     address: proxy.url,
                     caCertificatePem: authority.certificatePem,
@@ -166,6 +196,15 @@ export const ADMINISTRATION: GateCase<"another key"> = {
                         certificatePem,
                     })),
                 });
+            },
+            async listAccess() {
+                const logins = Object.entries({ alice, bob, carol }).map(([name, identity]) =>
+                    signedIn(url, authority, identity, `administrator-${name}`).then(
+                        () => [name],
+                        () => [],
+                    ),
+                );
+                return (await Promise.all(logins)).flat();
             },
             listLockedOut: () =>
                 signedIn(url, authority, alice, "administrator-alice").then(

@@ -1,5 +1,6 @@
-/** Lets every write of ordinary changes fail in turn, at AccountMfa. */
+/** Lets every write of ordinary changes fail in turn, and kills the engine after each, at AccountMfa. */
 import { OUTSCALE } from "../../../support/failed-updates/outscale-gate";
-import { describeSweep } from "../../../support/failed-updates/suite";
+import { describeKills, describeSweep } from "../../../support/failed-updates/suite";
 
 describeSweep(OUTSCALE);
+describeKills(OUTSCALE);

@@ -77,6 +77,18 @@ describe("delete", () => {
         expect(process.changes()).toEqual([]);
     });
 
+    test.each([
+        ["p/s account-rule-guests-1", "deleted"],
+        ["p/other account-rule-guests-1", "still name it"],
+        ["p/s guests", "still name it"],
+    ])("of AccountMfa, under a rule described as %j: %s", async (description, outcome) => {
+        const id = putCa(account, inputs.caPem, "p/s account-ca-1");
+        const ruleId = putRule(account, { caIds: [id], description });
+        const own = state(id, { description: "p/s account-ca-1", plan: "account" });
+        expect(await ca.delete(id, own, start().context).then(() => "deleted", String)).toContain(outcome);
+        expect(account.rules().some((rule) => rule.ApiAccessRuleId === ruleId)).toBe(outcome !== "deleted");
+    });
+
     test("is refused where a rule names it again by the time of the call, and a holder would be out", async () => {
         const id = putCa(account, inputs.caPem, "p/s ca");
         setRules(account, [{ ipRanges: ["198.51.100.0/24"] }]);

@@ -106,6 +106,39 @@ describe("administrators", () => {
     });
 });
 
+describe("after an update that the state does not show", () => {
+    const WRITE_RECORD = "POST portcullis/initialization";
+    const findDrift = async () =>
+        (await vaultInitialization.drift?.("id", buildState(), buildInputs(), buildContext()))?.changed;
+
+    test.each([
+        ["was interrupted", 0],
+        ["finished, but was not stored", 1],
+    ])("a revert removes the administrator of one that %s", async (_title, index) => {
+        await update({}, admit("alice", "bob"));
+        vault.answer({ [READ_RECORD]: { data: vault.listBodies(WRITE_RECORD)[index] } });
+        expect(await findDrift()).toEqual(["drifted"]);
+        await update();
+        expect(vault.listCalls(/^DELETE/)).toEqual(["DELETE auth/cert/certs/administrator-bob"]);
+        expect(listRevokedAccessors()).toEqual(["bob"]);
+        vault.answer({ [READ_RECORD]: { data: vault.listBodies(WRITE_RECORD).at(-1) } });
+        expect(await findDrift()).toEqual([]);
+    });
+
+    test("the record has a role before the cluster has it", async () => {
+        await update({}, admit("alice", "bob"));
+        expect(vault.listCalls(/^POST (portcullis|auth\/cert\/certs)/)[0]).toBe(WRITE_RECORD);
+    });
+
+    test.each<[string, Script]>([
+        ["that no update has changed", {}],
+        ["that is down", { [LOGIN]: refuse(503) }],
+    ])("a cluster %s needs no update", async (_title, script) => {
+        vault.answer(script);
+        expect(await findDrift()).toEqual([]);
+    });
+});
+
 test("the nodes' role is removed once it is no longer declared", async () => {
     await update({ node: { authorityPem: vault.target.caCertificatePem, dnsNames: ["vault.example.org"] } });
     expect(vault.listCalls(/^DELETE/)).toEqual(["DELETE auth/cert/certs/node"]);
@@ -153,7 +186,9 @@ describe("a leftover root token, of which the record has only the accessor", () 
         leaveBeside(other);
         vault.answer(script);
         await expect(update()).rejects.toThrow(/made under it.*bao token revoke -accessor left/s);
-        expect(vault.listBodies("POST portcullis/initialization")).toEqual([]);
+        expect(vault.listBodies("POST portcullis/initialization")).toMatchObject([
+            { complete: false, rootAccessor: "left" },
+        ]);
         // Pulumi signs in as Alice, who leaves, so this is no recovery.
         await update(admit("alice", "bob"), admit("bob"), { recoveryToken: "s.root" });
         expect([isRevoked("s.root"), listRevokedAccessors()]).toEqual([true, []]);

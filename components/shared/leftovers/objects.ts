@@ -1,0 +1,173 @@
+/** Decides which objects of an interrupted update nothing manages, and says how to delete them (docs/adr/0108). */
+import { parseUrn } from "../../../provider/engine/engine-names";
+import type { PendingCreate } from "../../../provider/engine/stack-export";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
+
+/** A resource of the state or of the program. A property is null if it is secret, or not known yet. */
+export type Holder = Pick<PendingCreate, "type" | "inputs"> & { readonly name: string };
+
+interface Kind {
+    /** The inputs that tell one object from another. */
+    readonly properties: readonly string[];
+    /** Whether a second create fails, so that no update can take the object over. */
+    readonly isUnique?: true;
+    /** Returns the shell command that deletes the object. */
+    readonly remove: (get: (property: string) => string, has: (property: string) => boolean) => string;
+}
+
+const SECRET = "SECRET";
+
+function describeIdentityProvider(kind: string, list: string, property: string): Kind {
+    return {
+        properties: [property],
+        isUnique: true,
+        remove(get) {
+            const query = shellQuote(`${list}[?ends_with(Arn, \`"/${get(property)}"\`)].Arn`);
+            const arn = `"$(aws iam list-${kind}-providers --query ${query} --output text)"`;
+            return `aws iam delete-${kind}-provider --${kind}-provider-arn ${arn}`;
+        },
+    };
+}
+
+function describeRule(direction: "ingress" | "egress"): Kind {
+    return {
+        properties: [
+            "securityGroupId",
+            "ipProtocol",
+            "fromPort",
+            "toPort",
+            "cidrIpv4",
+            "referencedSecurityGroupId",
+        ],
+        isUnique: true,
+        remove(get, has) {
+            const peer = has("cidrIpv4")
+                ? `IpRanges=[{CidrIp=${get("cidrIpv4")}}]`
+                : `UserIdGroupPairs=[{GroupId=${get("referencedSecurityGroupId")}}]`;
+            const ports = has("fromPort") ? `FromPort=${get("fromPort")},ToPort=${get("toPort")},` : "";
+            const permission = shellQuote(`IpProtocol=${get("ipProtocol")},${ports}${peer}`);
+            return `aws ec2 revoke-security-group-${direction} --group-id ${shellQuote(get("securityGroupId"))} --ip-permissions ${permission}`;
+        },
+    };
+}
+
+/** @param flags the property for each flag */
+function describeIam(command: string, flags: Readonly<Record<string, string>>): Kind {
+    const entries = Object.entries(flags);
+    return {
+        properties: Object.values(flags),
+        remove: (get) =>
+            `aws iam ${command} ${entries.map(([flag, property]) => `--${flag} ${shellQuote(get(property))}`).join(" ")}`,
+    };
+}
+
+/** @param path has each property in braces */
+function describeVault(path: string, ...others: string[]): Kind {
+    return {
+        properties: [...Array.from(path.matchAll(/\{(\w+)\}/g), ([, name = ""]) => name), ...others],
+        remove: (get) =>
+            `bao delete ${shellQuote(path.replaceAll(/\{(\w+)\}/g, (_all, name: string) => get(name)))}`,
+    };
+}
+
+const KINDS: Readonly<Record<string, Kind>> = {
+    "aws:iam/role:Role": { ...describeIam("delete-role", { "role-name": "name" }), isUnique: true },
+    "aws:iam/rolePolicy:RolePolicy": describeIam("delete-role-policy", {
+        "role-name": "role",
+        "policy-name": "name",
+    }),
+    "aws:iam/rolePolicyAttachment:RolePolicyAttachment": describeIam("detach-role-policy", {
+        "role-name": "role",
+        "policy-arn": "policyArn",
+    }),
+    "aws:iam/openIdConnectProvider:OpenIdConnectProvider": describeIdentityProvider(
+        "open-id-connect",
+        "OpenIDConnectProviderList",
+        "url",
+    ),
+    "aws:iam/samlProvider:SamlProvider": describeIdentityProvider("saml", "SAMLProviderList", "name"),
+    "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule": describeRule("ingress"),
+    "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule": describeRule("egress"),
+    "aws:eks/podIdentityAssociation:PodIdentityAssociation": {
+        properties: ["clusterName", "namespace", "serviceAccount"],
+        isUnique: true,
+        remove(get) {
+            const cluster = `--cluster-name ${shellQuote(get("clusterName"))}`;
+            const account = `--namespace ${shellQuote(get("namespace"))} --service-account ${shellQuote(get("serviceAccount"))}`;
+            const id = `"$(aws eks list-pod-identity-associations ${cluster} ${account} --query 'associations[].associationId' --output text)"`;
+            return `aws eks delete-pod-identity-association ${cluster} --association-id ${id}`;
+        },
+    },
+    "vault:appRole/authBackendRole:AuthBackendRole": describeVault("auth/{backend}/role/{roleName}"),
+    "vault:identity/group:Group": describeVault("identity/group/name/{name}"),
+    // Only the lost answer had the alias's id. The alias goes with its group, which an update creates again.
+    "vault:identity/groupAlias:GroupAlias": describeVault("identity/group/id/{canonicalId}", "name"),
+    "vault:index/authBackend:AuthBackend": describeVault("sys/auth/{path}"),
+    "vault:index/policy:Policy": describeVault("sys/policies/acl/{name}"),
+    "vault:jwt/authBackendRole:AuthBackendRole": describeVault("auth/{backend}/role/{roleName}"),
+    "vault:pkiSecret/secretBackendRole:SecretBackendRole": describeVault("{backend}/roles/{name}"),
+    "vault:ssh/secretBackendRole:SecretBackendRole": describeVault("{backend}/roles/{name}"),
+};
+
+export function listIdentifyingProperties(type: string): readonly string[] {
+    return KINDS[type]?.properties ?? [];
+}
+
+export function canBeTakenOver({ type }: PendingCreate): boolean {
+    return KINDS[type]?.isUnique !== true;
+}
+
+/** Returns the pending creates of objects that give access, and that none of these resources holds. */
+export function findLeftovers(
+    pending: readonly PendingCreate[],
+    holders: readonly Holder[],
+): PendingCreate[] {
+    return pending.filter(
+        (create) => create.type in KINDS && !holders.some((holder) => holds(holder, create)),
+    );
+}
+
+function holds(holder: Holder, { type, urn, inputs }: PendingCreate): boolean {
+    const isSame = (property: string): boolean =>
+        [holder.inputs[property], inputs[property]].includes(null)
+            ? holder.name === parseUrn(urn).name
+            : toText(holder.inputs[property]) === toText(inputs[property]);
+    return holder.type === type && listIdentifyingProperties(type).every(isSame);
+}
+
+/** IAM stores an issuer without its scheme. */
+function toText(value: unknown): string {
+    if (value === null) return SECRET;
+    return typeof value === "string" || typeof value === "number"
+        ? String(value).replace(/^https:\/\//, "")
+        : "";
+}
+
+export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisError {
+    const lines = leftovers.map(({ type, urn, inputs }) => {
+        const get = (property: string): string => toText(inputs[property]);
+        const has = (property: string): boolean => get(property) !== "";
+        const [variable, place] = type.startsWith("aws:")
+            ? ["AWS_REGION", "region"]
+            : ["VAULT_NAMESPACE", "namespace"];
+        const command = KINDS[type]?.remove(get, has) ?? "";
+        // A subshell, because a command may contain another.
+        const placed = has(place) ? `(export ${variable}=${shellQuote(get(place))}; ${command})` : command;
+        return `  ${placed}  # ${parseUrn(urn).name}`;
+    });
+    const hasSecret = leftovers.some(({ type, inputs }) =>
+        listIdentifyingProperties(type).some((property) => inputs[property] === null),
+    );
+    return new PortcullisError({
+        code: "InvalidConfiguration",
+        problem:
+            "An update was interrupted while it created objects that give access. They may exist, but Pulumi does not manage them, and no refresh finds them.",
+        remedy: [
+            "Delete each with the stack's credentials and region, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
+            ...new Set(lines),
+            "  pulumi refresh --clear-pending-creates --yes",
+            ...(hasSecret ? [`In place of ${SECRET}, give that update's secret value.`] : []),
+        ].join("\n"),
+    });
+}

@@ -1,0 +1,44 @@
+/** Which pending creates are left over, and the commands that delete their objects. */
+import { expect, test } from "@jest/globals";
+import { findLeftovers, leftoversError } from "../../../../../components/shared/leftovers/objects";
+import type { PendingCreate } from "../../../../../provider/engine/stack-export";
+
+const POLICY = "aws:iam/rolePolicy:RolePolicy";
+const toCreate = (type: string, inputs: PendingCreate["inputs"]): PendingCreate => ({
+    urn: `urn:pulumi:prod::shop::portcullis:index:Any$${type}::child`,
+    type,
+    parent: undefined,
+    inputs,
+});
+
+test.each<[string, string, PendingCreate["inputs"], number]>([
+    ["the same policy under another label", "other", { role: "ops", name: "all" }, 0],
+    ["its policy on another role", "child", { role: "audit", name: "all" }, 1],
+    ["a policy whose name Pulumi generates", "child", { role: "ops" }, 1],
+    ["the same resource with a hidden value", "child", { role: null, name: "all" }, 0],
+    ["another resource with a hidden value", "other", { role: null, name: "all" }, 1],
+])("a pending policy beside %s", (_title, name, inputs, count) => {
+    const pending = [toCreate(POLICY, { role: "ops", name: "all" })];
+    expect(findLeftovers(pending, [{ type: POLICY, name, inputs }])).toHaveLength(count);
+});
+
+test("an object that gives no access is not left over", () => {
+    expect(findLeftovers([toCreate("aws:sqs/queue:Queue", { name: "events" })], [])).toEqual([]);
+});
+
+test.each<[string, PendingCreate["inputs"], string]>([
+    [POLICY, { role: "ops", name: "a b" }, "aws iam delete-role-policy --role-name ops --policy-name 'a b'"],
+    [
+        "vault:index/policy:Policy",
+        { name: "sign", namespace: "a" },
+        "VAULT_NAMESPACE=a; bao delete sys/policies/acl/sign",
+    ],
+    ["vault:identity/group:Group", { name: null }, "In place of SECRET"],
+    [
+        "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule",
+        { region: "eu-west-3", securityGroupId: "sg-1", ipProtocol: "-1", cidrIpv4: "0.0.0.0/0" },
+        "AWS_REGION=eu-west-3; aws ec2 revoke-security-group-egress --group-id sg-1 --ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=0.0.0.0/0}]'",
+    ],
+])("the remedy for %s", (type, inputs, text) => {
+    expect(leftoversError([toCreate(type, inputs)]).message).toContain(text);
+});
