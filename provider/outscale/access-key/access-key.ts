@@ -8,15 +8,8 @@ import { isSameDuration } from "../../shared/duration";
 import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
+import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import {
-    NOTHING_CHANGED,
-    PartialFailure,
-    type Context,
-    type PlannedInputs,
-    type ResourceType,
-} from "../../engine/resource";
-import {
-    findRevivals,
     refuseExcessiveExtension,
     refuseRevivalOnAdoption,
     refuseUnpreviewedRevival,
@@ -34,6 +27,7 @@ import {
     type PreviousKey,
 } from "./timing";
 import { createVerifiedKey } from "./creation";
+import { findKeyDrift, hasSameSettings } from "./drift";
 import {
     announceRotation,
     hasConfirmationChanged,
@@ -59,7 +53,6 @@ import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { READ_CACHE_MS } from "../read-cache";
-import { toWarnings } from "../../shared/access/result";
 import { nameArgument } from "../../shared/text/naming";
 
 export type { AccessKeyInputs, AccessKeyState };
@@ -111,19 +104,7 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         return { changed, replaces, ...(note !== undefined && { note }) };
     },
 
-    /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
-    async drift(_id, state, inputs, context) {
-        const api = getResourceApi(context, inputs, state);
-        const keys = await listKeysIfUserExists(api, state.userName, { maxAgeMs: READ_CACHE_MS });
-        const live = findKey(keys, state.accessKeyId);
-        if (live === undefined || hasSameSettings(live, state)) return NOTHING_CHANGED;
-        if (findRevivals(live, state).length === 0)
-            return { changed: ["state", "expirationDate", "tag"], replaces: [] };
-        // Somebody may have ended a leaked key, which no routine update must bring back.
-        const text = `The access key ${state.accessKeyId} is inactive, or ends earlier than the program declares. To undo that, run \`pulumi up --refresh\`.`;
-        context.log?.(toWarnings([text]));
-        return NOTHING_CHANGED;
-    },
+    drift: (_id, state, inputs, context) => findKeyDrift(state, inputs, context),
 
     async create(inputs, context) {
         const api = getResourceApi(context, inputs);
@@ -359,14 +340,6 @@ async function adoptKey(
 
 function pickSettings({ state, tag, expirationDate }: OwnedKey): KeySettings & { readonly tag: string } {
     return { state, tag: tag ?? "", ...optionalExpiration(expirationDate) };
-}
-
-function hasSameSettings(left: KeySettings, right: KeySettings): boolean {
-    return (
-        left.state === right.state &&
-        (left.tag ?? "") === (right.tag ?? "") &&
-        isSameInstant(left.expirationDate, right.expirationDate)
-    );
 }
 
 function successorFailedError(accessKeyId: string, previousKeyId: string, cause: Error): PortcullisError {

@@ -7,6 +7,8 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { after, before, describe, it } from "mocha";
+import { assessStack } from "../../../cli/status/assess";
+import { parseStateDetails } from "../../../provider/engine/exported-state";
 import { VaultPki } from "../../../sdk/vault";
 import type { UpOptions } from "../../../tools/pulumi/engine";
 import { WatchedCalls } from "../../support/failed-updates/calls";
@@ -14,7 +16,8 @@ import { openProxiedVault } from "../../support/failed-updates/vault-gates";
 import { OPENING } from "../../support/shared/deployment";
 
 const ROLE = "auth/approle/role/cert-manager";
-const REFUSAL = /"pki" did not finish[^]*`pulumi up --refresh --yes --stack test`/;
+const COMMAND = /`pulumi up --refresh --yes --stack test`/;
+const REFUSAL = new RegExp(`"pki" did not finish[^]*${COMMAND.source}`);
 
 describe("an update that did not finish", function () {
     this.timeout(600_000);
@@ -76,6 +79,9 @@ describe("an update that did not finish", function () {
         assert.equal(await readTtl(), 2_592_000);
         calls.reset();
         await vault.stack.cancel();
+        const details = parseStateDetails(JSON.stringify(await vault.stack.exportState()), "the export");
+        const { findings } = assessStack(details, { now: new Date(), until: new Date() });
+        assert.match(findings.find(({ component }) => component === "pki")?.remedy ?? "", COMMAND);
         await assert.rejects(up("10m"), REFUSAL);
         await assert.rejects(up("10m", { refresh: true, target: ["**::pki-access"] }), REFUSAL);
         assert.deepEqual(calls.names, []);

@@ -57,9 +57,10 @@ const create = (account: OutscaleAccount, wanted: ApiAccessPolicyInputs, options
 
 test("a change that the state lacks is found without a refresh", async () => {
     const account = readyAccount();
-    const { id, state } = await create(account, inputs());
+    const open = inputs({ clientCertificates: [holders.alice] });
+    const { id, state } = await create(account, open);
     const findDrift = async () =>
-        (await apiAccessPolicy.drift?.(id, state, inputs(), startProcess(account).context))?.changed;
+        (await apiAccessPolicy.drift?.(id, state, open, startProcess(account).context))?.changed;
     expect(await findDrift()).toEqual([]);
     await apiAccessPolicy.update(id, state, trusted(), startProcess(account).context);
     expect(await findDrift()).toContain("requireTrustedEnv");

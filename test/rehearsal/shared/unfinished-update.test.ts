@@ -1,0 +1,123 @@
+/** Variations of an update that did not finish: through the plugin, after a killed destroy, on an old state, in a fleet. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import * as pulumi from "@pulumi/pulumi";
+import { before, describe, it } from "mocha";
+import { Component } from "../../../components/shared/component";
+import { Refusal } from "../../../provider/engine/classes/refusal";
+import { FederatedCredentials } from "../../../sdk/aws";
+import { driveFleet, readFleet } from "../../../sdk/fleet";
+import type { EngineStack } from "../../../tools/pulumi/engine";
+import { awsStacks } from "../../support/aws/aws-stacks";
+import { openFleet } from "../../support/fleet/fleet";
+import { oidc, toRun } from "../../support/shared/components/refactored-wrapper";
+
+const REFUSAL = /"sso" did not finish[^]*pulumi up --refresh/;
+
+describe("an update that did not finish, through the plugin", function () {
+    this.timeout(300_000);
+    const open = awsStacks();
+    let stack: EngineStack;
+    const run = (...subjects: string[]) => ({
+        ...toRun(
+            () =>
+                new FederatedCredentials("sso", {
+                    oidc,
+                    roles: { ci: { subjects } },
+                    deletionProtection: false,
+                }),
+        ),
+        outputs: false,
+    });
+
+    /** Kills the engine at its first call of this kind to AWS. */
+    async function killAt(
+        operation: string,
+        start: (environment: Record<string, string>) => Promise<unknown>,
+    ) {
+        const aws = createServer((request, response) => {
+            void json(request).then((body) => {
+                if ((body as { operation: string }).operation === operation) stack.kill();
+                response.end("{}");
+            });
+        });
+        await once(aws.listen(0, "127.0.0.1"), "listening");
+        const environment = {
+            PORTCULLIS_AWS_HOOK: `http://127.0.0.1:${(aws.address() as AddressInfo).port}`,
+        };
+        await assert.rejects(
+            start(environment).finally(() => aws.close()),
+            /killed/,
+        );
+        await stack.cancel();
+    }
+
+    before(async () => {
+        stack = await open(run("ada").program, { config: { "portcullis:plugin": "true" } });
+        await stack.up(run("ada"));
+    });
+
+    it("needs a refresh after a killed destroy, which may be a run of its own", async () => {
+        await killAt("delete", (environment) => stack.destroy({ environment }));
+        await assert.rejects(stack.up(run("ada")), REFUSAL);
+        await stack.refresh();
+        await stack.up(run("ada"));
+    });
+
+    it("is seen by its attempt in a state without entries, as release 0.6.0 leaves it", async () => {
+        await killAt("update", (environment) => stack.up({ ...run("ada", "eve"), environment }));
+        const state = await stack.exportState();
+        const [version, deployment] = [state.version, state.deployment as object];
+        const { resources } = deployment as { resources: { type: string; dependencies?: string[] }[] };
+        const kept = resources
+            .filter(({ type }) => !type.endsWith(":Refusal"))
+            .map((each) => ({
+                ...each,
+                dependencies: each.dependencies?.filter((urn) => !urn.includes(":Refusal")),
+            }));
+        await stack.importState({
+            version,
+            deployment: { ...deployment, resources: kept, pending_operations: [] },
+        });
+        await assert.rejects(stack.up(run("ada")), REFUSAL);
+        await stack.up({ ...run("ada"), refresh: true });
+    });
+});
+
+/** Its children have the type of AWS's resources, but need no provider. */
+class Writer extends Component {
+    constructor(isFailing: boolean) {
+        super({ type: "portcullis:index:Writer" }, "writer");
+        const first = new pulumi.ComponentResource("aws:index:Written", "writer-first", {}, { parent: this });
+        const dependsOn = isFailing
+            ? new Refusal("failure", { message: "It fails." }, { dependsOn: first.urn.apply(() => []) })
+            : [];
+        new pulumi.ComponentResource("aws:index:Written", "writer-second", {}, { parent: this, dependsOn });
+        this.registerOutputs({});
+    }
+}
+
+describe("an update that did not finish, in a fleet", function () {
+    this.timeout(300_000);
+
+    it("is repeated with a refresh", async () => {
+        const place = await openFleet(["shop"]);
+        const { pulumiRoot, environment, variables } = place;
+        const fleet = readFleet(place.write({ source: {}, accounts: [place.account("shop")] }));
+        const up = async (isFailing: boolean) => {
+            const { program } = toRun(() => new Writer(isFailing));
+            return (await driveFleet(fleet, "up", { program, pulumiRoot, environment, variables }))
+                .accounts[0];
+        };
+        try {
+            assert.match(JSON.stringify(await up(true)), /It fails/);
+            const { outcome, ...result } = (await up(false)) ?? {};
+            assert.equal(outcome, "succeeded", JSON.stringify(result));
+        } finally {
+            await place.close();
+        }
+    });
+});
