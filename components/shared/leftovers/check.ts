@@ -35,16 +35,17 @@ export class Leftovers {
         children: readonly { urn: string }[],
     ): Promise<void> {
         // The cast is safe: the provider has serialized them.
-        const pending = (JSON.parse(json) as PendingCreate[]).filter(({ urn }) =>
-            urn.includes(`${PACKAGE}:index:`),
-        );
+        const pending = (JSON.parse(json) as PendingCreate[]).filter(({ urn }) => countComponents(urn) > 0);
         const state = await readStackState();
         const deployed = "resources" in state ? state.resources : [];
         this.left = findLeftovers(
             pending,
             deployed.map((each) => ({ ...each, inputs: each.outputs })),
         );
-        this.parents = [undefined, await resolveUrn(component.urn), ...children.map(({ urn }) => urn)];
+        const own = await resolveUrn(component.urn);
+        // A nested component checks its own children, and may be creating them already.
+        const direct = children.filter(({ urn }) => countComponents(urn) === countComponents(own));
+        this.parents = [undefined, own, ...direct.map(({ urn }) => urn)];
         if (!this.listOwn().every(canBeTakenOver)) throw leftoversError(this.left);
     }
 
@@ -63,6 +64,10 @@ export class Leftovers {
     private listOwn(): readonly PendingCreate[] {
         return this.left.filter(({ parent }) => this.parents.includes(parent));
     }
+}
+
+function countComponents(urn: string): number {
+    return urn.split(`${PACKAGE}:index:`).length - 1;
 }
 
 async function toHolder({ type, name, props }: pulumi.ResourceTransformationArgs): Promise<Holder> {

@@ -167,6 +167,9 @@ export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisE
             "Delete each with the stack's credentials and region, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
             ...new Set(lines),
             "  pulumi refresh --clear-pending-creates --yes",
+            ...(leftovers.some(({ type }) => type.startsWith("vault:"))
+                ? ["With HashiCorp's Vault, type `vault` for `bao`."]
+                : []),
             ...(hasSecret ? [`In place of ${SECRET}, give that update's secret value.`] : []),
         ].join("\n"),
     });

@@ -9,13 +9,13 @@ import { filterUndeclaredRules } from "../rule/api-access-rule-record";
 import { isSameApiRule, toCriteria } from "../rule/rule-criteria";
 import { getComponentRun, listRuleIds } from "./component-run";
 
-export interface Leftovers {
+interface LeftoverIds {
     readonly ruleIds: readonly string[];
     readonly caIds: readonly string[];
 }
 
 const RULE_TOKEN = "outscale:ApiAccessRule";
-const NONE: Leftovers = { ruleIds: [], caIds: [] };
+const NONE: LeftoverIds = { ruleIds: [], caIds: [] };
 const caSchema = z.object({ plan: z.string(), description: z.string() });
 const listSchema = z.array(z.string()).default([]);
 /** The common names may be secret, and the other fields tell the rule apart. */
@@ -25,7 +25,7 @@ const ruleSchema = z.object({ description: z.string(), caIds: listSchema, ipRang
  * A rule is the component's if it names only CAs of the state, and has the default description of one of its rules, or
  * the inputs of a pending create. After a lost state, the rules of the former CA therefore stay, and admit its holders.
  */
-export async function findLeftovers(component: string, context: ApiContext): Promise<Leftovers> {
+export async function findLeftovers(component: string, context: ApiContext): Promise<LeftoverIds> {
     const run = getComponentRun(component, context);
     const { live, hints } = run.planSnapshot ?? {};
     if (live === undefined || hints === undefined) return NONE;
