@@ -225,8 +225,14 @@ export function declareSignIn(
             // The cast is safe: the list comes from one output, so it is either known or unknown as a whole.
             expiries: values.dates === UNKNOWN ? [] : (values.dates as Expiry[]),
         }),
-        described: `clientIdLists samlMetadataDocument assumeRolePolicy permissionsBoundary policy
-            maxSessionDuration`.split(/\s+/),
+        described: [
+            "clientIdLists",
+            "samlMetadataDocument",
+            "assumeRolePolicy",
+            "permissionsBoundary",
+            "policy",
+            "maxSessionDuration",
+        ],
         readDeployed: async (evidence) => {
             const gates = describeDeployed(
                 name,

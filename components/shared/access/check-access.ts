@@ -114,17 +114,18 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         return content;
     });
     /** Returns undefined if the engine's steps have shown nothing that the verdict lacked. */
-    const reviewRefreshed = async (hasOtherDrift = false): Promise<Review | undefined> => {
+    const decideRefreshed = async (hasOtherDrift = false): Promise<Decision | undefined> => {
         const decision = await decided;
         const { children, mayDiffer } = decision.before;
         const found = await describeBefore(grants.writes.refresh(children));
         const before = { ...found, mayDiffer: found.mayDiffer || hasOtherDrift };
         if (before.children === children && before.mayDiffer === mayDiffer) return undefined;
-        return reviewAgain(context, declaration, decision, before);
+        return decideAgain(context, declaration, decision, before);
     };
     grants.writes.beforeUpdate = async () => {
         if (pulumi.runtime.isDryRun()) return;
-        await reviewRefreshed().catch((error: unknown) => {
+        // It does not wait for the rights, which may depend on the grant.
+        await decideRefreshed().catch((error: unknown) => {
             // The engine waits for the hook before it ends the run, so the hook cannot wait for the guard.
             context
                 .guard(() => {
@@ -139,14 +140,17 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         await Promise.allSettled(after.map(async (each) => each));
         await Promise.allSettled(grants.listOwn().map(({ resource }) => resolveUrn(resource.urn)));
         const { isStored = false, unseen = [] } = (await declaration.findOtherDrift?.(decision.stored)) ?? {};
-        const late = await context.guard(() => reviewRefreshed(isStored));
+        const late = await context.guard(async () => {
+            const again = await decideRefreshed(isStored);
+            return again && reviewChange(context, declaration, again, again.change.outcome);
+        });
         if (late === undefined && !waitsForSteps(decision)) return;
         const { before, print } = late ?? early;
         const written = grants.listOwn().filter((grant) => grants.writes.has(grant));
         const isIdle = written.length + listDropped(before.children, await grants.listNames()).length === 0;
         print(
             await listUndone(before.drift, written, before.children),
-            unseen,
+            [...unseen, ...(await grants.writes.listRewritten(before.children))],
             isIdle && before.drift.length > 0 && !isStored,
         );
     };
@@ -227,12 +231,12 @@ function decideChange(
 }
 
 /** Checks a change that has passed against objects that have turned out to be different. */
-async function reviewAgain<Inputs extends object, Rights extends object>(
+async function decideAgain<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
     first: Decision,
     before: Before,
-): Promise<Review> {
+): Promise<Decision> {
     const facts = await gatherFacts({ ...context, guard: async (work) => work() }, declaration, before);
     const { deployed, planned, isUpdate = false } = first.change;
     const { deployer, lastDeployer } =
@@ -241,10 +245,12 @@ async function reviewAgain<Inputs extends object, Rights extends object>(
             : await findDeployers(declaration.deployer, facts.stored, facts.change, context.parent, () =>
                   Promise.resolve(),
               );
+    const outcome = isUpdate ? "Other access of this component may already have changed" : undefined;
     // The value of `allowLockout` must keep what the first review has needed.
-    const change = { ...facts.change, deployer, lastDeployer, isPartial: true };
-    const outcome = "Other access of this component may already have changed";
-    return reviewChange(context, declaration, { ...first, ...facts, change, isConfirmed: false }, outcome);
+    const change = { ...facts.change, deployer, lastDeployer, outcome, isPartial: true };
+    const { refusal, isConfirmed } = reviewAccess(change);
+    if (refusal !== undefined) throw refusal;
+    return { ...first, ...facts, change, isConfirmed };
 }
 
 /**

@@ -2,6 +2,7 @@
  * Learns from resource hooks which grants the engine writes, and what they are before that. Nothing else shows a program
  * the refresh of a preview, or one with `--run-program`: the stored state lacks it (docs/adr/0112).
  */
+import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { hasRealEngine } from "../../../provider/engine/classes/engine";
 import { digestValues } from "../../../provider/shared/access/grant-values";
@@ -12,8 +13,30 @@ import { findDeployed, resolveInputs, type Grant } from "./grants";
 type Refreshed = Pick<DeployedChild, "outputs" | "secretNames" | "secretPaths">;
 
 /** The inputs whose change makes another object of a grant. */
-const REPLACING = `name path url role roleName backend policyArn canonicalId dataJson input
-    securityGroupId referencedSecurityGroupId cidrIpv4`.split(/\s+/);
+const REPLACING = [
+    "name",
+    "path",
+    "url",
+    "role",
+    "roleName",
+    "backend",
+    "policyArn",
+    "canonicalId",
+    "dataJson",
+    "type",
+    "clusterName",
+    "namespace",
+    "serviceAccount",
+    "loadBalancerArn",
+    "securityGroupId",
+    "referencedSecurityGroupId",
+    "prefixListId",
+    "cidrIpv4",
+    "cidrIpv6",
+];
+
+/** No refresh reads an invocation. A configuration in Vault only goes with its mount, but is replaced if it differs. */
+const CANNOT_VANISH = /:(Invocation|Endpoint)$/;
 
 /** Hooks need names that are unique in the run, and components of different parents may share theirs. */
 let hookCount = 0;
@@ -32,7 +55,8 @@ export class GrantWrites {
         this.#grants.set(`${grant.type} ${grant.name}`, grant);
         this.#hook ??= new pulumi.ResourceHook(
             `portcullis-${grant.name}-${(hookCount += 1)}`,
-            (args) => this.#note(args),
+            // In an inline program, the SDK calls a hook outside the program's context.
+            AsyncResource.bind((args: pulumi.ResourceHookArgs) => this.#note(args)),
             { onDryRun: true },
         );
         const { beforeCreate = [], beforeUpdate = [], ...others } = opts.hooks ?? {};
@@ -59,11 +83,25 @@ export class GrantWrites {
             const stored = findDeployed(grant, children);
             if (stored === undefined) continue;
             if (before === undefined) {
-                if (await this.#isMissing(grant, children)) changes.set(stored, []);
+                if (!CANNOT_VANISH.test(grant.type) && (await this.#isUncaused(grant, children)))
+                    changes.set(stored, []);
             } else if (digestOutputs(before) !== digestOutputs(stored))
                 changes.set(stored, [{ ...stored, ...before }]);
         }
         return changes.size === 0 ? children : children.flatMap((child) => changes.get(child) ?? child);
+    }
+
+    /** Names the configurations that are replaced although the program leaves them. No hook gets their refreshed values. */
+    public async listRewritten(children: readonly DeployedChild[]): Promise<string[]> {
+        const found = [...this.#before].map(async ([grant, before]) =>
+            before === undefined &&
+            grant.type.endsWith(":Endpoint") &&
+            findDeployed(grant, children) &&
+            (await this.#isUncaused(grant, children))
+                ? `what it means to write ${grant.name} again, which may have changed in Vault (\`pulumi refresh\` lets the next preview compare it)`
+                : [],
+        );
+        return (await Promise.all(found)).flat();
     }
 
     async #note({ type, name, oldOutputs = {} }: pulumi.ResourceHookArgs): Promise<void> {
@@ -84,8 +122,8 @@ export class GrantWrites {
         if (values.length > 0) await this.beforeUpdate();
     }
 
-    /** The engine does not tell a creation from a replacement. It is the former if the program gives no cause for one. */
-    async #isMissing(grant: Grant, children: readonly DeployedChild[]): Promise<boolean> {
+    /** The engine does not tell a creation from a replacement, so this asks whether the program gives no cause for one. */
+    async #isUncaused(grant: Grant, children: readonly DeployedChild[]): Promise<boolean> {
         const stored = findDeployed(grant, children);
         const keys = REPLACING.filter((key) => grant.props[key] !== undefined);
         const planned = await resolveInputs(grant, keys);
@@ -95,7 +133,7 @@ export class GrantWrites {
         const role = [...this.#before].find(
             ([{ resource }, before]) => resource === grant.opts.parent && !before,
         );
-        return role === undefined || this.#isMissing(role[0], children);
+        return role === undefined || this.#isUncaused(role[0], children);
     }
 }
 

@@ -6,6 +6,7 @@ import {
     type Entry,
     type Gate,
 } from "../../../provider/shared/access/gate";
+import { matchesAny } from "../../../provider/shared/access/patterns";
 import { listValues } from "../../../provider/vault/client/lost-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { describeGates, PEOPLE_GATE, type Cluster, type People, type Workload } from "./access";
@@ -20,6 +21,7 @@ const roleSchema = z.object({
     boundAudiences: listSchema,
     /** The provider joins a claim's values with commas. */
     boundClaims: z.record(z.string(), z.string()).catch({}),
+    boundClaimsType: textSchema,
     groupsClaim: textSchema,
     oidcScopes: listSchema,
     tokenPolicies: listSchema,
@@ -71,7 +73,10 @@ function readPeople(
         const group = label === suffix ? undefined : findOutputs(children, `group-${label}`);
         return group ? { label, name: String(name), policies: listValues(group.policies) } : [];
     });
-    const groups = (names?.split(",") ?? ["*", ...aliased.map(({ name }) => name)]).map((name) => {
+    const bound = names?.split(",") ?? ["*"];
+    const isGlob = names === undefined || role.boundClaimsType === "glob";
+    const matched = aliased.map(({ name }) => name).filter((name) => isGlob && matchesAny(bound, name));
+    const groups = [...new Set([...bound, ...matched])].map((name) => {
         const { label = name, policies = [] } = aliased.find((each) => each.name === name) ?? {};
         // Whoever signs in has Vault's default policy. Only a group that has no other row needs to show that.
         const isStranger = !recorded.some(({ conditions }) => readCondition(conditions.group) === name);

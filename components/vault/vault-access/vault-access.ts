@@ -74,8 +74,21 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 assertPoliciesInNamespace(name, planned, path);
                 return { gates: describeGates(name, planned, path), expiries: [] };
             },
-            described: `policies name dataJson boundClaims boundSubject boundAudiences groupsClaim oidcScopes
-                tokenPolicies tokenBoundCidrs tokenTtl tokenMaxTtl tokenExplicitMaxTtl`.split(/\s+/),
+            described: [
+                "policies",
+                "name",
+                "dataJson",
+                "boundClaims",
+                "boundSubject",
+                "boundAudiences",
+                "groupsClaim",
+                "oidcScopes",
+                "tokenPolicies",
+                "tokenBoundCidrs",
+                "tokenTtl",
+                "tokenMaxTtl",
+                "tokenExplicitMaxTtl",
+            ],
             async readDeployed({ recorded, lastRecorded, children, planned }) {
                 // Every finished deployment has a record. Correcting a first one that failed is no lock-out.
                 const own = recorded ?? (lastRecorded ? readDeployedGates(name, children, lastRecorded) : []);

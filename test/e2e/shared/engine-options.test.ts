@@ -39,6 +39,7 @@ interface Version {
     /** Whether the team's policy has a generated name, and so is replaced in the safe order. */
     readonly isUnnamed?: true;
     readonly withoutAudit?: true;
+    readonly protect?: string;
     readonly options?: pulumi.ComponentResourceOptions;
 }
 
@@ -50,6 +51,7 @@ const declare =
         tag = "first",
         isUnnamed,
         withoutAudit,
+        protect = "deploy",
         options,
     }: Version = {}) =>
     () => {
@@ -72,7 +74,7 @@ const declare =
         const oidc = { issuer: "https://sso.example.org", clientIds: ["main"] };
         new FederatedCredentials(
             "sso",
-            { oidc, roles, protect: ["deploy"] },
+            { oidc, roles, protect: [protect] },
             { providers: [provider], ...options },
         );
         return Promise.resolve();
@@ -292,8 +294,33 @@ describe("Pulumi's commands and options", function () {
                 /sso-admin-audit/,
             );
         }
-        await up();
+        assert.match((await up()).stdout, /- intruder.*: as role admin/);
         assertFinding(await checkLive(), "sso drift", "ok");
+    });
+
+    it("A refresh that is not stored is still what a change is compared with", async () => {
+        const [, trust = ""] = /<AssumeRolePolicyDocument>(.+?)</s.exec(await read("GetRole", "admin")) ?? [];
+        const PolicyDocument = trust.replaceAll(/&(quot|#34);/g, '"').replace("stayer", "intruder");
+        assert.doesNotMatch((await preview({}, { refresh: true })).stdout, /Who gets in/);
+        await callIam(aws, "UpdateAssumeRolePolicy", { RoleName: "admin", PolicyDocument });
+        const version = { protect: "admin" };
+        await assertRefused(preview(version, { refresh: true }), /would lock out admin/);
+        await assertRefused(up(version, { refresh: true, runProgram: true }), /would lock out admin/);
+        assert.match(await read("GetRole", "admin"), /intruder/);
+
+        const team = { PolicyArn: "arn:aws:iam::123456789012:policy/team", SetAsDefault: "true" };
+        await callIam(aws, "CreatePolicyVersion", {
+            ...team,
+            PolicyDocument: JSON.stringify(allow("arn:aws:iam::*:policy/own")),
+        });
+        await callIam(aws, "DetachRolePolicy", {
+            RoleName: "admin",
+            PolicyArn: "arn:aws:iam::aws:policy/SecurityAudit",
+        });
+        const { stdout } = await preview({}, { refresh: true });
+        assert.match(stdout, /\+ .*SecurityAudit/);
+        assert.match(stdout, /Not known yet: what it means to overwrite the policy "named"/);
+        await up({}, { refresh: true });
     });
 });
 

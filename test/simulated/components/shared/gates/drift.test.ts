@@ -76,6 +76,12 @@ describe("after a refresh", () => {
             set({ policies: ["read-secrets", "all"] }),
             /^- developers: .* all/m,
         ],
+        [
+            "VaultAccess",
+            /oidc\.people$/,
+            set({ boundClaims: { groups: "*", amr: "otp" }, boundClaimsType: "glob" }),
+            /^- \*: with the policy default/m,
+        ],
         ["VaultAccess", /members-developers/, gone, /^\+ developers/m],
         ["VaultAccess", /\.shop$/, gone, /^\+ shop\/api/m],
         ["VaultAccess", /\.shop$/, set({ boundSubject: "" }), /^- \*\/\*/m],
