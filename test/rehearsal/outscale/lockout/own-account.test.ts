@@ -115,7 +115,7 @@ describeOnBothProviders("another account's credentials", (scene) => {
         const limitedKey = (account: OutscaleAccount) => {
             const as = { sourceAddress: OFFICE };
             account.execute("CreateUser", { UserName: "ci" }, as);
-            allow(account, "ci", "api:*Ca", "api:ReadCas", "api:*ApiAccessRule*");
+            allow(account, "ci", "api:*Ca", "api:ReadCas", "api:*ApiAccessRule*", "api:ReadApiAccessPolicy");
             account.execute("CreateAccessKey", { UserName: "ci" }, as);
             const { AccessKeyId = "", SecretKey = "" } = account.snapshot().keys.at(-1) ?? {};
             return { accessKey: AccessKeyId, secretKey: SecretKey };

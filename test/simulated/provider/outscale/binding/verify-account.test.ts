@@ -19,7 +19,7 @@ const nameBoth = (own: OutscaleAccount, other: OutscaleAccount) =>
 /** Returns a key that may manage rules and authorities, but may not read the account's id. */
 function createLimitedKey(account: OutscaleAccount): string {
     account.execute("CreateUser", { UserName: "ci" }, { sourceAddress: OFFICE });
-    allow(account, "ci", "api:*Ca", "api:ReadCas", "api:*ApiAccessRule*");
+    allow(account, "ci", "api:*Ca", "api:ReadCas", "api:*ApiAccessRule*", "api:ReadApiAccessPolicy");
     account.execute("CreateAccessKey", { UserName: "ci" }, { sourceAddress: OFFICE });
     return account.snapshot().keys.at(-1)?.AccessKeyId ?? "";
 }

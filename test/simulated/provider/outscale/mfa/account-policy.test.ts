@@ -104,3 +104,27 @@ test("a rule without a CA is not put back into a trusted session", async () => {
     await restore();
     expect(stack.listAdmitted()).toEqual(["everybody"]);
 });
+
+test("a plan without the component is refused in a trusted session too", async () => {
+    const deployed = await openClosed();
+    const operator = deployed.getCredentials("operator");
+    const stack = Object.assign(deployed.copy(), { resources: [] });
+    const rules = [{ name: "all", ipRanges: ["0.0.0.0/0"] }];
+    const program = () =>
+        new outscale.ApiAccessPlan("plan", { rules, protect: [], clientCertificates: [operator] });
+    setByHand(stack, 30, true);
+    expect(await stack.expectRefusal(program)).toContain("first deploy an `ApiAccessPolicy`");
+    setByHand(stack, 30, false);
+    await stack.up(program);
+});
+
+test("an audit or an adoption does not extend a key beyond the maximum", async () => {
+    const stack = new AccountStack();
+    setByHand(stack, 30, false);
+    const id = stack.account.accessKey;
+    const audit = (duration: string) => () => new outscale.KeyAudit("audit", { expire: { [id]: duration } });
+    const adoption = () => new outscale.AccessKey("own", { adoptId: id, lifetime: "31d" });
+    for (const program of [audit("31d"), adoption])
+        expect(await stack.expectRefusal(program)).toContain(`Refused to extend the access key ${id}`);
+    await stack.up(audit("29d"));
+});
