@@ -5,7 +5,7 @@ import {
     parseResourceName,
     type ExportedResource,
 } from "../../../provider/engine/exported-state";
-import { declaredGrantSchema } from "../../../provider/shared/access/record";
+import { declaredGrantSchema, ROLE_PROPERTIES } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
@@ -20,6 +20,19 @@ export interface Declared {
     readonly findings: readonly Answer[];
     /** The names of the components whose records do not have the values, as under 0.5.0. */
     readonly outdated: ReadonlySet<string>;
+}
+
+/** An update leaves a property of a Vault role that the program lacks, and the record then has it like any output. */
+function isByHand({ type, inputs, outputs }: ExportedResource, key: string): boolean {
+    const isLeftOut =
+        type.startsWith("vault:") &&
+        ROLE_PROPERTIES.includes(key) &&
+        inputs !== undefined &&
+        !(key in inputs);
+    // A refresh also drops an input whose value was removed by hand, but then the output is empty too.
+    return (
+        isLeftOut && !['""', "0", "false", "null", "[]", "{}"].includes(JSON.stringify(outputs[key] ?? null))
+    );
 }
 
 export function restoreDeclared(resources: readonly ExportedResource[]): Declared {
@@ -45,7 +58,10 @@ export function restoreDeclared(resources: readonly ExportedResource[]): Declare
                     // A value may have become a secret in an update that did not reach the record.
                     const declared = Object.entries(values)
                         .filter(([key]) => !hasEncrypted(outputs[key]))
-                        .map(([key, value]) => [key, value ?? undefined] as const);
+                        .map(
+                            ([key, value]) =>
+                                [key, isByHand(child, key) ? undefined : (value ?? undefined)] as const,
+                        );
                     restored.set(child, {
                         ...outputs,
                         ...Object.fromEntries(declared),

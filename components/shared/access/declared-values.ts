@@ -6,6 +6,7 @@ import {
     COMPARED_PROPERTIES,
     computeCaDigest,
     POLICY_DOCUMENT,
+    POLICY_LISTS,
     type DeclaredGrant,
 } from "../../../provider/shared/access/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
@@ -57,7 +58,8 @@ async function readValues(
 ): Promise<Values[]> {
     const id = await valueIfKnown(resource.id);
     if (id === undefined) return [];
-    const resolved = COMPARED_PROPERTIES.filter((key) => key in resource).map(async (key) => {
+    const keys = [...COMPARED_PROPERTIES, ...POLICY_LISTS].filter((key) => key in resource);
+    const resolved = keys.map(async (key) => {
         const value: unknown = Reflect.get(unapplied.includes(key) ? props : resource, key);
         return { key, ...(await resolvePlanned(value)) };
     });

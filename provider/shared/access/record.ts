@@ -36,10 +36,13 @@ export const ROLE_PROPERTIES = `tokenPolicies tokenNoDefaultPolicy tokenBoundCid
 
 /** The outputs that `status --live` compares with a service. */
 export const COMPARED_PROPERTIES = `clientIdLists thumbprintLists samlMetadataDocument
-    assumeRolePolicy permissionsBoundary maxSessionDuration managedPolicyArns inlinePolicies policy
+    assumeRolePolicy permissionsBoundary maxSessionDuration policy
     ipProtocol fromPort toPort cidrIpv4 cidrIpv6 prefixListId referencedSecurityGroupId name policies metadata roleId`
     .split(/\s+/)
     .concat(ROLE_PROPERTIES);
+
+/** The outputs of a role that list its policies, whoever has attached them. No component sets them. */
+export const POLICY_LISTS = ["managedPolicyArns", "inlinePolicies"];
 
 /** The value of an auth method's configuration that stands for its CAs. The configuration itself is a secret. */
 export const CA_DIGEST = "caDigest";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { filterByType, listComponents, parseAll } from "../deployed";
+import { listComponents, parseAll } from "../deployed";
 import { added, changed, judgeDrift, type Observations } from "../drift";
 import type { Probe, ProbeContext, Verdict } from "../probe";
 import { connectToAws, type AwsApi } from "./api";
@@ -10,8 +10,10 @@ import { connectToAws, type AwsApi } from "./api";
 const INGRESS_TYPE = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
 const EGRESS_TYPE = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
 
-const ruleSchema = z.object({
-    securityGroupId: z.string(),
+const HSM_CLUSTER_TYPE = "aws:cloudhsmv2/cluster:Cluster";
+
+const groupSchema = z.object({ securityGroupId: z.string() });
+const ruleSchema = groupSchema.extend({
     ipProtocol: z.string(),
     fromPort: z.number().nullish(),
     toPort: z.number().nullish(),
@@ -41,13 +43,14 @@ interface Rule {
 }
 
 export function listSecurityGroupProbes(resources: readonly ExportedResource[]): readonly Probe[] {
-    // An HsmCluster without clients has no rules of its own, and nothing in its state names its account.
     const components = [
         ...listComponents(resources, "VaultCluster"),
         ...listComponents(resources, "HsmCluster"),
     ];
     return components
-        .filter(({ children }) => filterByType(children, INGRESS_TYPE).length > 0)
+        .filter(({ children }) =>
+            children.some(({ type }) => [INGRESS_TYPE, HSM_CLUSTER_TYPE].includes(type)),
+        )
         .map(({ name, children }) => ({
             component: name,
             topic: "drift",
@@ -61,19 +64,22 @@ async function checkGroups(
     stack: readonly ExportedResource[],
     context: ProbeContext,
 ): Promise<Verdict> {
-    const groupIds = new Set(
-        parseAll(children, INGRESS_TYPE, ruleSchema).map((rule) => rule.securityGroupId),
-    );
     // CloudHSM creates its cluster's group, with rules between the HSMs and for outgoing traffic.
-    const isHsmGroup = filterByType(children, "aws:cloudhsmv2/cluster:Cluster").length > 0;
-    const aws = await connectToAws(children, context);
+    const [hsmGroup] = parseAll(children, HSM_CLUSTER_TYPE, groupSchema.extend({ region: z.string() }));
+    const rules = parseAll(children, INGRESS_TYPE, groupSchema);
+    const groupIds = new Set([...rules, hsmGroup ?? []].flat().map((each) => each.securityGroupId));
+    // Only a rule has an ARN, which names the account.
+    const aws =
+        hsmGroup && rules.length === 0
+            ? context.getAwsApi(hsmGroup.region)
+            : await connectToAws(children, context);
     const compare = async (groupId: string): Promise<Observations> => {
         const subject = `The security group ${groupId}`;
         const live = await readLiveRules(aws, groupId);
         if (live === undefined) return [changed(`${subject} was deleted.`)];
         const subtract = (rules: readonly Rule[], others: readonly Rule[]): readonly Rule[] =>
             rules
-                .filter(({ isEgress, peer }) => !isHsmGroup || !(isEgress || peer === groupId))
+                .filter(({ isEgress, peer }) => hsmGroup === undefined || !(isEgress || peer === groupId))
                 .filter((rule) => !others.map(formatRule).includes(formatRule(rule)));
         const declared = listDeployedRules(stack, groupId);
         return [

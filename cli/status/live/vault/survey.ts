@@ -61,7 +61,7 @@ export class Survey {
         this.read = (path) => limit(read, path);
     }
 
-    formatCommand(action: "write" | "delete", ...words: string[]): string {
+    formatCommand(action: "write" | "patch" | "delete", ...words: string[]): string {
         const { namespace } = this.cluster;
         return formatCommand("bao", action, ...(namespace ? [`-namespace=${namespace}`] : []), ...words);
     }
@@ -165,14 +165,26 @@ export class Survey {
             const value = propertySchema.parse(live[key]);
             const toSet = (each: typeof value) =>
                 listValues(each).filter((item) => !UNSET.includes(item) && item !== DEFAULTS[key]);
-            const change = describeSetChange(toSet(declared[name]), toSet(value));
+            const wanted = toSet(declared[name]);
+            const change = describeSetChange(wanted, toSet(value));
             if (change === undefined) return [];
             const isSingle = typeof value === "number" || typeof value === "boolean";
-            const former = listValues(declared[name]).join() || String(typeof value === "number" && 0);
-            return changed(
-                `The role ${path} ${isSingle ? `has ${value} instead of ${former}` : change} in ${key}.`,
-            );
+            const unset = DEFAULTS[key] ?? (isSingle ? String(typeof value === "number" && 0) : "");
+            const text = `The role ${path} ${isSingle ? `has ${value} instead of ${wanted[0] ?? unset}` : change} in ${key}.`;
+            // The provider neither reads nor resets most properties that the program leaves out.
+            const isLeftOut = wanted.length === 0 && typeof role.inputs?.[name] !== "boolean";
+            return changed(text, isLeftOut ? this.#describeReset(path, live, key, unset) : undefined);
         });
+    }
+
+    #describeReset(path: string, live: ExportedResource["outputs"], key: string, unset: string): string {
+        // Vault cannot change one property of a signing role, and its CLI cannot write an empty map.
+        if (live.key_type === "ca" || key === "bound_claims")
+            return `Run \`${this.formatCommand("delete", path)}\`, and then \`pulumi up --refresh\`.`;
+        // Without its type, a JWT role would become one for OIDC.
+        const type = typeof live.role_type === "string" ? [`role_type=${live.role_type}`] : [];
+        const action = path.startsWith("auth/") ? "write" : "patch";
+        return `Run \`${this.formatCommand(action, path, ...type, `${key}=${unset}`)}\`.`;
     }
 
     async judge(parts: Parameters<typeof judgeDrift>[0], unchanged: string): Promise<Verdict> {
