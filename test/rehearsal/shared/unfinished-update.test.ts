@@ -106,7 +106,7 @@ describe("an update that did not finish, in a fleet", function () {
     it("is repeated with a refresh", async () => {
         const place = await openFleet(["shop"]);
         const { pulumiRoot, environment, variables } = place;
-        const fleet = readFleet(place.write({ source: {}, accounts: [place.account("shop")] }));
+        const fleet = readFleet(place.write({ source: { workDir: "." }, accounts: [place.account("shop")] }));
         const up = async (isFailing: boolean) => {
             const { program } = toRun(() => new Writer(isFailing));
             return (await driveFleet(fleet, "up", { program, pulumiRoot, environment, variables }))
