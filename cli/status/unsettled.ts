@@ -96,7 +96,9 @@ export function reportUnsettled({ state }: StateDetails, unsettled: Unsettled): 
     const byParent = groupBy(filterByToken(state.resources, "shared:Refusal"), ({ parent = "" }) => parent);
     const unfinished = [...byParent].flatMap(([urn, entries]) => {
         const types = `${parseUrn(urn).types}$`;
-        const below = state.resources.filter((each) => parseUrn(each.urn).types.startsWith(types));
+        const below = state.resources.filter(
+            (each) => each.isExternal !== true && parseUrn(each.urn).types.startsWith(types),
+        );
         return listUnfinished(entries, new Set(below.map(identifyChild))).length > 0 ? urn : [];
     });
     return [...new Set([...unsettled.keys(), ...unfinished])].map((urn) => ({

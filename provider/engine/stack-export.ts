@@ -82,8 +82,8 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
     });
 }
 
-/** The URNs of the progress entries that a refresh has read, and of the resources whose last write has failed. */
-export type RefreshSigns = Readonly<Record<"refreshed" | "failed", readonly string[]>> & {
+/** The URNs of the progress entries that a refresh has read, of the resources whose last write has failed, and of reads. */
+export type RefreshSigns = Readonly<Record<"refreshed" | "failed" | "reads", readonly string[]>> & {
     /** As JSON, because Pulumi drops null. */
     readonly pendingCreates: string;
 };
@@ -96,6 +96,7 @@ export async function exportRefreshSigns(context: RunContext): Promise<RefreshSi
     return {
         pendingCreates: JSON.stringify(pendingCreates),
         refreshed: resources.filter(({ id }) => id === PROGRESS_IDS.refreshed).map(({ urn }) => urn),
+        reads: resources.filter(({ external }) => external === true).map(({ urn }) => urn),
         failed: resources.filter(({ initErrors }) => (initErrors ?? []).length > 0).map(({ urn }) => urn),
     };
 }

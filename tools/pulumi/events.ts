@@ -42,7 +42,11 @@ export interface Report {
 
 /** Adds an engine event to the report. Returns it as a `ResourceEvent` if it is about a resource. */
 export function recordEvent(report: Report, event: EngineEvent): ResourceEvent | undefined {
-    if (event.summaryEvent) report.changes = event.summaryEvent.resourceChanges;
+    // Like the summary that Pulumi prints, the counts leave out reads.
+    if (event.summaryEvent) {
+        const { read: _read, discard: _discard, ...changes } = event.summaryEvent.resourceChanges;
+        report.changes = changes;
+    }
     const diagnostic = parseDiagnostic(event);
     if (diagnostic) report.diagnostics.push(diagnostic);
     const violation = parseViolation(event);

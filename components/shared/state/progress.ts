@@ -12,6 +12,8 @@ import {
     ATTEMPT_TYPE,
     identifyChild,
     mayGoWithoutState,
+    PACKAGE,
+    parseUrn,
 } from "../../../provider/engine/engine-names";
 import {
     formatRefreshCommand,
@@ -47,6 +49,8 @@ export class Progress {
     private checked: Promise<void> | undefined;
     private readonly run = randomUUID();
     private readonly declared: pulumi.Resource[] = [];
+    /** The objects that the component only reads, by `identifyChild`. */
+    private readonly reads = new Set<string>();
     private readonly pairs: Pair[] = [];
     private open: Pair | undefined;
     private readonly leftovers = new Leftovers();
@@ -64,7 +68,8 @@ export class Progress {
     }
 
     /** Call it from the component's last transformation, for everything below the component. */
-    public watch({ resource, type, opts }: pulumi.ResourceTransformationArgs): void {
+    public watch({ resource, type, name, opts }: pulumi.ResourceTransformationArgs): void {
+        if (opts.id !== undefined) this.reads.add(identifyChild({ type, name }));
         if (opts.id !== undefined || type === ANCHOR_TYPE) return;
         this.declared.push(resource);
         // A child of nested components is watched by the innermost.
@@ -86,15 +91,20 @@ export class Progress {
             this.reader.readChildren(),
             this.reader.readProgress(),
         ]);
-        const unfinished = listUnfinished(entries, new Set(children.map(identifyChild)));
+        const findUnfinished = (reads: readonly string[] = []) =>
+            listUnfinished(
+                entries,
+                new Set(children.filter(({ urn }) => !reads.includes(urn)).map(identifyChild)),
+            );
         // Releases up to 0.6.0 stored no entries.
         const isOutdated = entries.length === 0 && children.some(({ type }) => trustsState(type));
-        if ((unfinished.length === 0 && !isOutdated) || mayGoWithoutState()) return;
+        if ((findUnfinished().length === 0 && !isOutdated) || mayGoWithoutState()) return;
         // Only an export has the ids and the errors, and what `up --refresh` has just read.
-        const { refreshed, failed, pendingCreates } = await lookUpRefresh(`${name}:refresh`, parent);
+        const { refreshed, failed, reads, pendingCreates } = await lookUpRefresh(`${name}:refresh`, parent);
         await this.leftovers.load(pendingCreates, parent, children);
         const needsRefresh =
-            unfinished.some(({ urn }) => !refreshed.includes(urn)) ||
+            // An end cannot tell a read that is declared after it from a child that is to be deleted.
+            findUnfinished(reads).some(({ urn }) => !refreshed.includes(urn)) ||
             children.some(({ urn, type }) => hidesFailedWrite(type) && failed.includes(urn)) ||
             (isOutdated && isAheadOfRecord(children));
         if (!needsRefresh) return;
@@ -174,12 +184,28 @@ export class Progress {
         this.open = undefined;
         await this.context.guard(() => this.leftovers.assertTakenOver());
         const declared = new Set(urns);
-        const deletions = deployed.filter(({ urn, type }) => trustsState(type) && !declared.has(urn));
-        await endPair(pair, deletions.map(identifyChild));
+        const depth = countComponents(await resolveUrn(this.context.parent.urn));
+        const deletions = deployed
+            // A nested component has its own entries.
+            .filter(
+                ({ urn, type }) => trustsState(type) && !declared.has(urn) && countComponents(urn) <= depth,
+            )
+            .map(identifyChild);
+        await endPair(
+            pair,
+            deletions.filter((id) => !this.reads.has(id)),
+        );
     }
 }
 
 const watched = new WeakSet<pulumi.Resource>();
+
+/** Counts this package's components among a resource and its parents. */
+function countComponents(urn: string): number {
+    return parseUrn(urn)
+        .types.split("$")
+        .filter((type) => type.startsWith(`${PACKAGE}:index:`)).length;
+}
 
 async function endPair(pair: Pair, deletions: readonly string[] | undefined): Promise<void> {
     const results = await Promise.all(pair.writes);

@@ -136,7 +136,8 @@ describe("VaultPki on the real engine", function () {
         assert.match(outputOf(up.outputs, "issued"), /^pki_private_issuer\/issuer\/[0-9a-f-]{36}$/);
         assert.equal((await issuers()).length, 3);
         assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 30 });
-        assert.deepEqual((await stack.refresh()).changes, { same: 30 });
+        // A refresh also counts the start and the end of the last update.
+        assert.deepEqual((await stack.refresh()).changes, { same: 32 });
         assert.deepEqual((await stack.preview(signed(issuer))).changes, { same: 30 });
     });
 

@@ -230,7 +230,7 @@ describe("the life of a GatewayTls, with the real provider", function () {
         await resumeIssuing("app");
         process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS = "true";
         try {
-            await stack.up();
+            await stack.up({ refresh: true });
         } finally {
             delete process.env.PULUMI_K8S_UPSERT_EXISTING_OBJECTS;
         }

@@ -248,7 +248,7 @@ describe("certificates at a Gateway", function () {
         await assert.rejects(stack.up(moving), /timed out/);
         await assert.rejects(stack.up({ ...moving, refresh: true }), /was not ready|timed out/);
         assert.deepEqual(await secrets(), SHARED);
-        assert.deepEqual(changesOf(await stack.up(saying(false))), { delete: 2 });
+        assert.deepEqual(changesOf(await stack.up({ ...saying(false), refresh: true })), { delete: 2 });
     });
 
     it("moves to a certificate for each when the program says so, as by default", async () => {

@@ -265,7 +265,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
         assert.match(message, /as "admin" was verified on 3 of 3 running workers .*"ec2-user" could log in/);
         assert.deepEqual(await logins(), ["in", "in", "in"]);
         principals = ["ec2-user"];
-        await stack.up();
+        await stack.up({ refresh: true });
     });
 
     it("has one authority take the other's place without a refused login, and not before workers trust it", async () => {
@@ -291,7 +291,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
 
             one.machine.agent = two.machine.agent = "online";
             stack = await open("2027");
-            const { changes } = await stack.up();
+            const { changes } = await stack.up({ refresh: true });
             assert.equal(changes.delete, 3);
             assert.deepEqual(await mounts(), ["ssh-cluster/2027/"]);
             // Its last certificates are still taken, and then it is trusted no more.
@@ -310,8 +310,7 @@ describe("SSH certificates by OpenBao on the real engine", function () {
     });
 
     it("stays as it is under another name, which has to say where its authorities are", async () => {
-        // The update after the failed one read the state. The next one discards that read.
-        assert.deepEqual(Object.keys((await stack.up()).changes).sort(), ["discard", "same"]);
+        assert.deepEqual(Object.keys((await stack.up()).changes), ["same"]);
         name = "fleet";
         const { message } = await failureOf(stack.preview());
         assert.match(message, /The component was called "cluster".* argument to "ssh-cluster"/);

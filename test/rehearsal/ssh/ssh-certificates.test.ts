@@ -223,7 +223,7 @@ describe("SSH certificates on the real engine", function () {
 
         one.machine.agent = two.machine.agent = "online";
         stack = await open("2027");
-        const { changes } = await stack.up();
+        const { changes } = await stack.up({ refresh: true });
         assert.equal(changes.delete, 1);
         const { publicKey } = await generateKeyPair("ed25519");
         assert.equal((await certificates(publicKey)).length, 1);

@@ -139,7 +139,10 @@ describe("VaultAccess on a Vault and a cluster that a team set up", function () 
         assert.match(failure.message, /error checking oidc discovery URL/);
         const advice = failure.report.diagnostics.map(({ message }) => message).join("\n");
         const [getKeys = "", bind = ""] = [...advice.matchAll(/`kubectl (.+?)`/g)].map((match) => match[1]);
-        await stack.up(declare({ caBundle: undefined, publicKeys: [runKubectl(getKeys)] }));
+        await stack.up({
+            ...declare({ caBundle: undefined, publicKeys: [runKubectl(getKeys)] }),
+            refresh: true,
+        });
         await signIn();
         runKubectl(bind);
         const { stdout } = await stack.up(declare({}, withPeople("staff")));

@@ -159,11 +159,9 @@ export async function openDeployment(options: DeploymentOptions): Promise<Deploy
     }
 }
 
-/** What a run would change or has changed: the counts by operation, without what stayed the same or was only read. */
+/** What a run would change or has changed: the counts by operation, without what stayed the same. */
 export function changesOf({ changes }: Pick<RunResult, "changes">): Readonly<Record<string, number>> {
-    return Object.fromEntries(
-        Object.entries(changes).filter(([operation]) => !["same", "read", "discard"].includes(operation)),
-    );
+    return Object.fromEntries(Object.entries(changes).filter(([operation]) => operation !== "same"));
 }
 
 /** Destroys a stack whose components are protected, without the deployment that lifts their protection. */
