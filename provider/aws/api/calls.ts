@@ -18,7 +18,7 @@ import {
     isThrottled,
 } from "../../shared/https/aws-client";
 import { readBody } from "../../shared/https/send-request";
-import type * as CloudHsm from "./cloudhsm-client";
+import { loadCloudHsmSdk, type CloudHsmSdk } from "./cloudhsm-client";
 import { collectXml } from "./xml-answer";
 
 /** By the prefix of their IAM actions. */
@@ -32,7 +32,7 @@ interface Sdks {
     secretsmanager: typeof SecretsManager;
     lambda: typeof Lambda;
     s3: typeof S3;
-    cloudhsm: typeof CloudHsm;
+    cloudhsm: CloudHsmSdk;
 }
 type Service = keyof Sdks;
 type Sdk<S extends Service> = Sdks[S];
@@ -52,7 +52,7 @@ const SERVICES: Record<Service, { client: string; isXml: boolean; load: () => Pr
         isXml: true,
         load: () => import("@aws-sdk/client-elastic-load-balancing-v2"),
     },
-    cloudhsm: { client: "CloudHsmClient", isXml: false, load: () => import("./cloudhsm-client.js") },
+    cloudhsm: { client: "CloudHsmClient", isXml: false, load: loadCloudHsmSdk },
     kms: { client: "KMSClient", isXml: false, load: () => import("@aws-sdk/client-kms") },
     lambda: { client: "LambdaClient", isXml: false, load: () => import("@aws-sdk/client-lambda") },
     s3: { client: "S3Client", isXml: false, load: () => import("@aws-sdk/client-s3") },
