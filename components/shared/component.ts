@@ -15,7 +15,7 @@ import { createOwnerCheck } from "./owners/check";
 import { withRevocableGrants } from "./revocable-grants";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
-import { Progress } from "./state/progress";
+import { Progress } from "./progress/progress";
 import { resolveUrn } from "./arguments/plain-values";
 import { withTransformation } from "./transformations";
 import { parseArgs } from "./arguments/parse-args";

@@ -30,8 +30,8 @@ import { getRefusalState, type Guard } from "../guard";
 import { Leftovers } from "../leftovers/check";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
-import type { DeployedChild } from "./find-deployment";
-import type { DeploymentReader } from "./last-deployment";
+import type { DeployedChild } from "../state/find-deployment";
+import type { DeploymentReader } from "../state/last-deployment";
 
 /** A start entry, the children that wait for it, and the end entry. */
 interface Pair {
