@@ -171,20 +171,22 @@ export class Survey {
             const isSingle = typeof value === "number" || typeof value === "boolean";
             const unset = DEFAULTS[key] ?? (isSingle ? String(typeof value === "number" && 0) : "");
             const text = `The role ${path} ${isSingle ? `has ${value} instead of ${wanted[0] ?? unset}` : change} in ${key}.`;
-            // The provider neither reads nor resets most properties that the program leaves out.
+            // The provider plans no change for most properties that the program leaves out, nor for some emptied lists.
             const isLeftOut = wanted.length === 0 && typeof role.inputs?.[name] !== "boolean";
-            return changed(text, isLeftOut ? this.#describeReset(path, live, key, unset) : undefined);
+            const isEmptied = !isSingle && toSet(value).length === 0;
+            const reset = this.#describeReset(path, live, key, wanted.join(",") || unset);
+            return changed(text, isLeftOut || isEmptied ? reset : undefined);
         });
     }
 
-    #describeReset(path: string, live: ExportedResource["outputs"], key: string, unset: string): string {
-        // Vault cannot change one property of a signing role, and its CLI cannot write an empty map.
+    #describeReset(path: string, live: ExportedResource["outputs"], key: string, value: string): string {
+        // Vault cannot change one property of a signing role, and its CLI cannot write a map.
         if (live.key_type === "ca" || key === "bound_claims")
             return `Run \`${this.formatCommand("delete", path)}\`, and then \`pulumi up --refresh\`.`;
         // Without its type, a JWT role would become one for OIDC.
         const type = typeof live.role_type === "string" ? [`role_type=${live.role_type}`] : [];
         const action = path.startsWith("auth/") ? "write" : "patch";
-        return `Run \`${this.formatCommand(action, path, ...type, `${key}=${unset}`)}\`.`;
+        return `Run \`${this.formatCommand(action, path, ...type, `${key}=${value}`)}\`.`;
     }
 
     async judge(parts: Parameters<typeof judgeDrift>[0], unchanged: string): Promise<Verdict> {

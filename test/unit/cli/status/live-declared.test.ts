@@ -52,6 +52,21 @@ describe("the values that the program has declared", () => {
         expect([findings, outdated.size]).toEqual([[], 0]);
     });
 
+    test("lack a property of a Vault role that an update has left in place", async () => {
+        const byHand = exportState(await update(declare("VaultAccess"))).map((each) => {
+            const grantValues = each.inputs?.grantValues;
+            if (typeof grantValues !== "string")
+                return { ...each, outputs: { ...each.outputs, tokenPeriod: 60 } };
+            const inputs = { grantValues: grantValues.replaceAll('"tokenPeriod":null', '"tokenPeriod":60') };
+            expect(inputs.grantValues).not.toBe(grantValues);
+            return { ...each, inputs };
+        });
+        const roles = restoreDeclared(byHand).resources.filter(({ type }) =>
+            type.endsWith(":AuthBackendRole"),
+        );
+        expect(new Set(roles.map(({ outputs }) => outputs.tokenPeriod))).toEqual(new Set([undefined]));
+    });
+
     test("follow a change that leaves the record as it is", async () => {
         const first = await update(declare("FederatedCredentials"));
         const longer = declare("FederatedCredentials", withDeployRole({ maxSessionDuration: "2h" }));

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { listLiveFindings } from "../../../../cli/status/live/findings";
+import { Survey } from "../../../../cli/status/live/vault/survey";
 import { createNodeCertificate } from "../../../../cli/vault/snapshot/drill/certificate";
 import {
     ENCRYPTED_VALUE,
@@ -370,6 +371,31 @@ describe("VaultPki", () => {
         expect(await check("VaultPki", declared, { ...script, ...change }, [])).toMatch(expected);
     });
 });
+
+test.each<[string, object, object, string]>([
+    [
+        "auth/jwt/role/a",
+        {},
+        { role_type: "jwt", token_policies: ["x"] },
+        "bao write -namespace=team auth/jwt/role/a role_type=jwt token_policies=`",
+    ],
+    ["auth/approle/role/a", {}, { token_period: 60 }, "auth/approle/role/a token_period=0`"],
+    [
+        "pki/roles/a",
+        { allowedDomains: ["a", "b"] },
+        {},
+        "bao patch -namespace=team pki/roles/a allowed_domains=a,b`",
+    ],
+    ["ssh/roles/a", {}, { key_type: "ca", allowed_domains: "x" }, "bao delete -namespace=team ssh/roles/a`"],
+])(
+    "the remedy for %s with %j and %j needs no update to see the change",
+    async (path, outputs, live, command) => {
+        const survey = new Survey(() => Promise.resolve({ ...live }), [], { namespace: "team" });
+        expect(JSON.stringify(await survey.compareRole(path, declare("vault:Role", "", outputs)))).toContain(
+            command,
+        );
+    },
+);
 
 test.each([
     [listing("user", "root"), /^attention\nThe role ssh\/roles\/root is not in the program/],

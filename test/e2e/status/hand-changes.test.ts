@@ -1,0 +1,5 @@
+/** Changes by hand in OpenBao, on the real engine and provider. The rehearsal has Vault, AWS and OUTSCALE. */
+import { findOpenBao } from "../../../tools/services/vault/programs";
+import { describeVaultChanges } from "../../support/status/hand-changes/vault";
+
+describeVaultChanges("OpenBao", findOpenBao);
