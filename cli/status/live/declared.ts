@@ -22,7 +22,7 @@ export interface Declared {
     readonly outdated: ReadonlySet<string>;
 }
 
-/** An update leaves a property of a Vault role that the program lacks, and the record then has it like any output. */
+/** An update leaves some properties of a Vault role that the program lacks, and the record then has them like any output. */
 function isByHand({ type, inputs, outputs }: ExportedResource, key: string): boolean {
     const isLeftOut =
         type.startsWith("vault:") &&

@@ -71,10 +71,8 @@ describe("the live status of emulated services", function () {
                 options,
             );
             assert.equal(code, 20, err);
-            assert.match(
-                out,
-                /\(198\.51\.100\.7\/32\) was deleted\. The rule \S+ \(192\.0\.2\.0\/24\) is not in the program\./,
-            );
+            assert.match(out, /\(198\.51\.100\.7\/32\) was deleted\./);
+            assert.match(out, /\(192\.0\.2\.0\/24\) is not in the program\./);
         } finally {
             await Promise.all([deployment.close(), other.stop()]);
         }

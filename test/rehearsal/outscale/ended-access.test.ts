@@ -180,10 +180,13 @@ for (const hasOutage of [false, true])
                 rules.filter(({ CaIds }) => CaIds.length > 0).map((rule) => ({ ...rule, Cns: [] })),
             );
             await stack.refresh();
-            assert.match(
-                (await checkLive()).out,
-                /has lost CN=.*backup\\"\) was deleted.*never expires; declared: ACTIVE, until/,
-            );
+            const { out } = await checkLive();
+            for (const difference of [
+                /has lost CN=/,
+                /backup\\"\) was deleted/,
+                /never expires; declared: ACTIVE, until/,
+            ])
+                assert.match(out, difference);
             await stack.up({ refresh: true });
             assert.equal((await checkLive()).code, 0);
 

@@ -171,7 +171,7 @@ export class Survey {
             const isSingle = typeof value === "number" || typeof value === "boolean";
             const unset = DEFAULTS[key] ?? (isSingle ? String(typeof value === "number" && 0) : "");
             const text = `The role ${path} ${isSingle ? `has ${value} instead of ${wanted[0] ?? unset}` : change} in ${key}.`;
-            // The provider plans no change for most properties that the program leaves out, nor for some emptied lists.
+            // The provider plans no change for some properties that the program leaves out, and for some emptied lists.
             const isLeftOut = wanted.length === 0 && typeof role.inputs?.[name] !== "boolean";
             const isEmptied = !isSingle && toSet(value).length === 0;
             const reset = this.#describeReset(path, live, key, wanted.join(",") || unset);

@@ -148,11 +148,11 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 ...aws.environment,
                 PORTCULLIS_SNAPSHOT_S3_ENDPOINT: aws.url,
             });
-            // VaultBackup has no gate, and no job runs here.
-            const isBackup = life.component === "VaultBackup";
-            const topic = isBackup ? "snapshot" : "drift";
-            const key = [...findings.keys()].find((each) => each.endsWith(` ${topic}`)) ?? topic;
-            assertFinding(findings, key, isBackup ? "attention" : "ok");
+            const findKey = (topic: string) =>
+                [...findings.keys()].find((each) => each.endsWith(` ${topic}`)) ?? topic;
+            assertFinding(findings, findKey("drift"), "ok");
+            // No job runs here.
+            if (life.component === "VaultBackup") assertFinding(findings, findKey("snapshot"), "attention");
         });
 
         it("takes an unknown value, more arguments, other labels and another order, and replaces nothing", async () => {

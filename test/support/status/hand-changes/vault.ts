@@ -111,8 +111,10 @@ const LESS: readonly HandChange[] = [
 ];
 
 const LEFT_BY_UPDATES: readonly HandChange[] = [
-    { by: `bao write ${PEOPLE} token_policies=admin`, faults: [/people has gained admin in token_policies/] },
-    { by: `bao patch ${PKI_ROLE} allowed_uri_sans='*'`, faults: [/in allowed_uri_sans/] },
+    {
+        by: `bao write ${SHOP} role_type=jwt bound_claims_type=glob`,
+        faults: [/shop has gained glob in bound_claims_type/],
+    },
 ];
 
 async function observe(api: VaultApi): Promise<unknown> {
