@@ -18,14 +18,19 @@ interface Kind {
 
 const SECRET = "SECRET";
 
+/** Only the lost answer had the object's id, so this looks it up. It does nothing if there is no such object. */
+function removeById(list: string, query: string, remove: string): string {
+    return `for id in $(aws ${list} --query ${shellQuote(query)} --output text); do aws ${remove} "$id"; done`;
+}
+
 function describeIdentityProvider(kind: string, list: string, property: string): Kind {
     return {
         properties: [property],
         isUnique: true,
         remove(get) {
-            const query = shellQuote(`${list}[?ends_with(Arn, \`"/${get(property)}"\`)].Arn`);
-            const arn = `"$(aws iam list-${kind}-providers --query ${query} --output text)"`;
-            return `aws iam delete-${kind}-provider --${kind}-provider-arn ${arn}`;
+            const query = `${list}[?ends_with(Arn, \`"/${get(property)}"\`)].Arn`;
+            const remove = `iam delete-${kind}-provider --${kind}-provider-arn`;
+            return removeById(`iam list-${kind}-providers`, query, remove);
         },
     };
 }
@@ -42,12 +47,23 @@ function describeRule(direction: "ingress" | "egress"): Kind {
         ],
         isUnique: true,
         remove(get, has) {
-            const peer = has("cidrIpv4")
-                ? `IpRanges=[{CidrIp=${get("cidrIpv4")}}]`
-                : `UserIdGroupPairs=[{GroupId=${get("referencedSecurityGroupId")}}]`;
-            const ports = has("fromPort") ? `FromPort=${get("fromPort")},ToPort=${get("toPort")},` : "";
-            const permission = shellQuote(`IpProtocol=${get("ipProtocol")},${ports}${peer}`);
-            return `aws ec2 revoke-security-group-${direction} --group-id ${shellQuote(get("securityGroupId"))} --ip-permissions ${permission}`;
+            const group = shellQuote(get("securityGroupId"));
+            const equals = (field: string, value: unknown) => `${field}==\`${JSON.stringify(value)}\``;
+            const tests = [
+                equals("IsEgress", direction === "egress"),
+                equals("IpProtocol", get("ipProtocol")),
+                ...(has("fromPort")
+                    ? [equals("FromPort", Number(get("fromPort"))), equals("ToPort", Number(get("toPort")))]
+                    : []),
+                has("cidrIpv4")
+                    ? equals("CidrIpv4", get("cidrIpv4"))
+                    : equals("ReferencedGroupInfo.GroupId", get("referencedSecurityGroupId")),
+            ];
+            return removeById(
+                `ec2 describe-security-group-rules --filters Name=group-id,Values=${group}`,
+                `SecurityGroupRules[?${tests.join(" && ")}].SecurityGroupRuleId`,
+                `ec2 revoke-security-group-${direction} --group-id ${group} --security-group-rule-ids`,
+            );
         },
     };
 }
@@ -95,8 +111,11 @@ const KINDS: Readonly<Record<string, Kind>> = {
         remove(get) {
             const cluster = `--cluster-name ${shellQuote(get("clusterName"))}`;
             const account = `--namespace ${shellQuote(get("namespace"))} --service-account ${shellQuote(get("serviceAccount"))}`;
-            const id = `"$(aws eks list-pod-identity-associations ${cluster} ${account} --query 'associations[].associationId' --output text)"`;
-            return `aws eks delete-pod-identity-association ${cluster} --association-id ${id}`;
+            return removeById(
+                `eks list-pod-identity-associations ${cluster} ${account}`,
+                "associations[].associationId",
+                `eks delete-pod-identity-association ${cluster} --association-id`,
+            );
         },
     },
     "vault:appRole/authBackendRole:AuthBackendRole": describeVault("auth/{backend}/role/{roleName}"),

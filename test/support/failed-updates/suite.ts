@@ -84,7 +84,7 @@ class Operator {
 
     /** Runs the printed commands. An object is not found if the engine died before it had sent the call. */
     private async deleteLeftovers(error: string): Promise<void> {
-        const commands = new Set(error.match(/(?<=^ +)(\(export|aws|bao) .*/gm));
+        const commands = new Set(error.match(/(?<=^ +)(\(export|for id in|aws|bao) .*/gm));
         assert.notEqual(commands.size, 0, error);
         for (const command of commands)
             await promisify(exec)(command, { env: this.gate.shellEnvironment }).catch((failure: unknown) => {

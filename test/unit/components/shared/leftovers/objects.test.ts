@@ -37,7 +37,7 @@ test.each<[string, PendingCreate["inputs"], string]>([
     [
         "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule",
         { region: "eu-west-3", securityGroupId: "sg-1", ipProtocol: "-1", cidrIpv4: "0.0.0.0/0" },
-        "AWS_REGION=eu-west-3; aws ec2 revoke-security-group-egress --group-id sg-1 --ip-permissions 'IpProtocol=-1,IpRanges=[{CidrIp=0.0.0.0/0}]'",
+        "AWS_REGION=eu-west-3; for id in $(aws ec2 describe-security-group-rules --filters Name=group-id,Values=sg-1 --query 'SecurityGroupRules[?IsEgress==`true` &&",
     ],
 ])("the remedy for %s", (type, inputs, text) => {
     expect(leftoversError([toCreate(type, inputs)]).message).toContain(text);
