@@ -147,6 +147,8 @@ describe("the live status, if one call fails", function () {
                 const { calls } = await replay.record(() => probe.run(context));
                 assert.ok(calls.length > 0, `${key} makes no call.`);
                 for (const call of calls) {
+                    // One function makes such a call for each role, policy or key.
+                    if (/^(iam|kms):/.test(call.name) && made.has(call.name)) continue;
                     made.add(call.name);
                     // All three findings list the folder, but only the drill's rests on a receipt.
                     if (call.key.includes(".snap.drill.json") && probe.topic !== "restore") continue;

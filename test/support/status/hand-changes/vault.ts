@@ -120,7 +120,7 @@ const LEFT_BY_UPDATES: readonly HandChange[] = [
 async function observe(api: VaultApi): Promise<unknown> {
     const read = async (path: string) => (await api.call("GET", path)).data;
     const list = async (folder: string) =>
-        [(await read(`${folder}?list=true`))?.keys ?? []].flat().map(String);
+        [(await read(`${folder}?list=true`)).keys ?? []].flat().map(String);
     const folders = [
         "auth/jwt-apps/role",
         "auth/oidc/role",
@@ -132,15 +132,11 @@ async function observe(api: VaultApi): Promise<unknown> {
     for (const folder of folders)
         for (const name of await list(folder)) {
             // OpenBao counts a policy's versions.
-            const { modified, version, ...object } = (await read(`${folder}/${name}`)) ?? {};
+            const { modified, version, ...object } = await read(`${folder}/${name}`);
             found[`${folder}/${name}`] = object;
         }
     for (const name of await list("identity/group/name")) {
-        const {
-            policies,
-            parent_group_ids: parents,
-            alias,
-        } = (await read(`identity/group/name/${name}`)) ?? {};
+        const { policies, parent_group_ids: parents, alias } = await read(`identity/group/name/${name}`);
         const members: unknown = Reflect.get(Object(alias), "name");
         if (members !== undefined) found[name] = { policies, parents: parents ?? [], members };
     }
