@@ -67,7 +67,10 @@ export function describeInitializationAccess(
     return {
         gates: [gate, ...nodes.gates],
         expiries: [
-            ...administrators.map((admin) => describeAdministratorExpiry(vault, admin, administrators)),
+            ...administrators.map((admin) => ({
+                ...describeAdministratorExpiry(vault, admin, administrators),
+                ...(data.development !== undefined && { afterExpiry: DEVELOPMENT_RECOVERY }),
+            })),
             ...nodes.expiries,
         ].map((expiry) => ({ ...expiry, mentions: name })),
     };
