@@ -56,7 +56,6 @@ function findOutputs(
     return children.find(({ suffix }) => suffix === wanted)?.outputs;
 }
 
-/** It leaves out the token's policies and ranges: the program has none, and the provider then leaves them as they are. */
 function readPeople(
     children: readonly DeployedChild[],
     mount: string,
@@ -81,7 +80,10 @@ function readPeople(
         const { label = name, policies = [] } = aliased.find((each) => each.name === name) ?? {};
         // Whoever signs in has Vault's default policy. Only a group that has no other row needs to show that.
         const isStranger = !recorded.some(({ conditions }) => readCondition(conditions.group) === name);
-        const all = isStranger && policies.length === 0 ? ["default"] : policies;
+        const all = [
+            ...(isStranger && policies.length === 0 ? ["default"] : policies),
+            ...role.tokenPolicies,
+        ];
         return { label, name, policies: all, administrators: false };
     });
     return {
@@ -92,7 +94,7 @@ function readPeople(
         scopes: role.oidcScopes,
         mfa: factors === undefined ? undefined : { claim, values: factors.split(",") },
         groups,
-        ...toLimits([others, { sub: role.boundSubject }]),
+        ...toLimits([others, { sub: role.boundSubject }, role.tokenBoundCidrs]),
     };
 }
 
