@@ -88,7 +88,8 @@ async function checkKeyState(key: ExportedResource, account: Account): Promise<O
     if (state === undefined) return [changed(`The key ${arn} was deleted.`)];
     if (state === "Enabled") return [];
     const commands = [...(state.endsWith("Deletion") ? ["cancel-key-deletion"] : []), "enable-key"];
-    const command = commands.map((each) => toCommand("kms", each, "--key-id", arn)).join(" && ");
+    const id = arn.slice(arn.indexOf("/") + 1);
+    const command = commands.map((each) => toCommand("kms", each, "--key-id", id)).join(" && ");
     return [changed(`The key ${arn} has the state ${state}.`, `Run \`${command}\`.`)];
 }
 
