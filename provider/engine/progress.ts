@@ -16,6 +16,8 @@ const entrySchema = z.object({
     pair: z.number(),
     /** The deployed children that the program had not declared by the end, by `identifyChild`. Pulumi deletes last. */
     deletions: z.array(z.string()).default([]),
+    /** A gate's record, by `identifyChild`. It depends on the grants, so `destroy` deletes it before them. */
+    record: z.string().optional(),
 });
 export type ProgressEntry = z.input<typeof entrySchema>;
 
@@ -50,7 +52,8 @@ export function listUnfinished<Resource extends Stored>(
         const ends = entries.flatMap((each) => (each?.kind === "end" && each.run === start.run ? each : []));
         const end = ends.find(({ pair }) => pair === start.pair);
         const isLeft = (id: string) => childIds.has(id) && ends.every((each) => each.deletions.includes(id));
-        return end === undefined || end.deletions.some(isLeft);
+        const isDestroyed = end?.record !== undefined && !childIds.has(end.record);
+        return end === undefined || isDestroyed || end.deletions.some(isLeft);
     });
 }
 

@@ -30,7 +30,7 @@ import { getRefusalState, type Guard } from "../guard";
 import { Leftovers } from "../leftovers/check";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
-import type { DeployedChild } from "../state/find-deployment";
+import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import type { DeploymentReader } from "../state/last-deployment";
 
 /** A start entry, the children that wait for it, and the end entry. */
@@ -52,6 +52,9 @@ export class Progress {
     /** The objects that the component only reads, by `identifyChild`. */
     private readonly reads = new Set<string>();
     private readonly pairs: Pair[] = [];
+    /** A gate's record, by `identifyChild`, once it exists. */
+    private record: string | undefined;
+    private findRecord: (() => Promise<string | undefined>) | undefined;
     private open: Pair | undefined;
     private readonly leftovers = new Leftovers();
 
@@ -72,13 +75,18 @@ export class Progress {
         if (opts.id !== undefined) this.reads.add(identifyChild({ type, name }));
         if (opts.id !== undefined || type === ANCHOR_TYPE) return;
         this.declared.push(resource);
+        if (type.endsWith(":AccessRecord") && name === `${this.context.name}-${RECORD_SUFFIX}`)
+            this.findRecord = async () =>
+                pulumi.CustomResource.isInstance(resource) && (await valueIfKnown(resource.id))
+                    ? identifyChild({ type, name })
+                    : undefined;
         // A child of nested components is watched by the innermost.
         if (!trustsState(type) || watched.has(resource)) return;
         watched.add(resource);
         const pair = (this.open ??= this.declarePair());
         transformLast(resource, (child) => {
             this.leftovers.watch(child);
-            // The dependency also makes `destroy` delete the start after the children, and so after the end.
+            // The dependency also makes `destroy` delete the start after the children.
             const start = this.release(child, resource, pair).then(() => pair.start);
             const dependsOn = addDependencies(child.opts.dependsOn, start);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
@@ -154,7 +162,7 @@ export class Progress {
                 isStored ? [storeProgress(`${name}:${kind}-${number}`, entry, parent)] : [],
             );
             const write = async (run: string, deletions: readonly string[] = []) => {
-                store({ kind, run, pair: number, deletions: [...deletions] });
+                store({ kind, run, pair: number, deletions: [...deletions], record: this.record });
                 return resolveInput((await resources).map(({ urn }) => urn));
             };
             return { resources, write };
@@ -182,6 +190,7 @@ export class Progress {
         while (urns.length < this.declared.length)
             urns = await Promise.all(this.declared.map(({ urn }) => valueIfKnown(urn)));
         this.open = undefined;
+        this.record = await this.findRecord?.();
         await this.context.guard(() => this.leftovers.assertTakenOver());
         const declared = new Set(urns);
         const depth = countComponents(await resolveUrn(this.context.parent.urn));

@@ -16,6 +16,8 @@ test.each<[string, ProgressEntry[], number]>([
     ["the end of an earlier update", [start("b"), end("a")], 1],
     ["late children that have not ended", [start("a"), end("a"), start("a", 2)], 1],
     ["a deletion that has not happened", [start("a"), end("a", 1, "kept")], 1],
+    ["a destroy that has begun", [start("a"), { ...end("a"), record: "gone" }], 1],
+    ["a record that exists", [start("a"), { ...end("a"), record: "kept" }], 0],
     ["a deletion that has happened", [start("a"), end("a", 1, "gone")], 0],
     ["a child that was declared late", [start("a"), end("a", 1, "kept"), start("a", 2), end("a", 2)], 0],
     ["an earlier update's late children", [start("b"), end("b", 1, "kept"), start("a", 2), end("a", 2)], 1],
