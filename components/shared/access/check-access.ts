@@ -1,5 +1,6 @@
 /** Checks a component's change of who gets in, by the steps that CONTRIBUTING.md draws (docs/adr/0043, 0052, 0074, 0083). */
 import * as pulumi from "@pulumi/pulumi";
+import { announce } from "../../../provider/engine/classes/announce";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
 import { UNFINISHED_WARNING, subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
@@ -9,6 +10,9 @@ import { changesSecretEntries, reviewAccess } from "../../../provider/shared/acc
 import { rememberTypos } from "../../../provider/shared/access/subjects/mistakes";
 import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { isRefusal } from "../../../provider/shared/errors";
+import { maskError } from "../../../provider/shared/text/mask-arguments";
+import { listResolvedSecrets } from "../arguments/secret-values";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
@@ -125,14 +129,11 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     grants.writes.beforeUpdate = async () => {
         if (pulumi.runtime.isDryRun()) return;
         // It does not wait for the rights, which may depend on the grant.
-        await decideRefreshed().catch((error: unknown) => {
-            // The engine waits for the hook before it ends the run, so the hook cannot wait for the guard.
-            context
-                .guard(() => {
-                    throw error;
-                })
-                .catch(() => undefined);
-            throw new Error(`The change is refused: see the error of "${context.name}".`);
+        await decideRefreshed().catch(async (error: unknown) => {
+            // A failed hook ends the run before a guard could report anything, so its own error has the message.
+            if (error instanceof Error && isRefusal(error)) announce({ refused: 1 });
+            maskError(error, await listResolvedSecrets(context.parent));
+            throw error;
         });
     };
     const printAfterSteps = async ({ after }: Completion): Promise<void> => {
