@@ -63,6 +63,7 @@ class Example extends GateComponent {
                 };
             },
             readDeployed: ({ recorded = [] }) => recorded,
+            described: [],
             checkUnconfirmed() {
                 if (objection !== undefined) throw new Error(objection);
             },

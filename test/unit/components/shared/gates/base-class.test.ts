@@ -20,6 +20,7 @@ class Example extends GateComponent {
                 listSettings: () => () => [],
                 describe: () => ({ gates: [], expiries: [] }),
                 readDeployed: ({ recorded = [] }) => recorded,
+                described: [],
             });
         const grant = new RolePolicyAttachment(
             "example-grant",
