@@ -39,6 +39,7 @@ import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { RecordContent } from "./stored-access";
+import type { GrantWrites } from "./writes";
 
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
@@ -74,6 +75,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     context: AccessContext,
     declaration: AccessDeclaration<Inputs, Rights>,
     grants: Grants,
+    writes: GrantWrites,
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
     const decideAndStore = async (facts: Facts, deployers: Attempt["deployers"]): Promise<Decision> => {
@@ -93,7 +95,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     ): Promise<Before> => {
         const [children, known, last] = await Promise.all([found, digests, lastAttempt]);
         const drift = findDrift(known ?? [], children);
-        return { children, attempt: last, drift, mayDiffer: drift.length > 0 || isUnverified(known, grants) };
+        return { children, attempt: last, drift, mayDiffer: drift.length > 0 || isUnverified(known, writes) };
     };
     const decided = gatherFacts(context, declaration, describeBefore(context.readChildren())).then((facts) =>
         context.guard(async () => {
@@ -121,12 +123,12 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     const decideRefreshed = async (hasOtherDrift = false): Promise<Decision | undefined> => {
         const decision = await decided;
         const { children, mayDiffer } = decision.before;
-        const found = await describeBefore(grants.writes.refresh(children));
+        const found = await describeBefore(writes.refresh(children));
         const before = { ...found, mayDiffer: found.mayDiffer || hasOtherDrift };
         if (before.children === children && before.mayDiffer === mayDiffer) return undefined;
         return decideAgain(context, declaration, decision, before);
     };
-    grants.writes.beforeUpdate = async () => {
+    writes.beforeUpdate = async () => {
         if (pulumi.runtime.isDryRun()) return;
         // It does not wait for the rights, which may depend on the grant.
         await decideRefreshed().catch(async (error: unknown) => {
@@ -147,11 +149,11 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         });
         if (late === undefined && !waitsForSteps(decision)) return;
         const { before, print } = late ?? early;
-        const written = grants.listOwn().filter((grant) => grants.writes.has(grant));
+        const written = grants.listOwn().filter((grant) => writes.has(grant));
         const isIdle = written.length + listDropped(before.children, await grants.listNames()).length === 0;
         print(
             await listUndone(before.drift, written, before.children),
-            [...unseen, ...(await grants.writes.listRewritten(before.children))],
+            [...unseen, ...(await writes.listRewritten(before.children))],
             isIdle && before.drift.length > 0 && !isStored,
         );
     };
@@ -195,7 +197,9 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             if (!canRunProviders()) return { record, outputs: {} };
             const applied = outcome.then((each) => each.applied);
             const advanced = Promise.all([digests, decided, outcome]).then(([last = [], { before }]) =>
-                pulumi.runtime.isDryRun() ? "" : advanceDigests(last, grants, before.children),
+                pulumi.runtime.isDryRun()
+                    ? ""
+                    : advanceDigests(last, grants.listOwn(), writes, before.children),
             );
             const lastDigests = lastOutputs.then(({ grantDigests }) => grantDigests);
             const outputs = {

@@ -8,7 +8,8 @@ import { tryParseJson } from "../../../provider/shared/json";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
-import { findDeployed, resolveInputs, type Grant, type Grants } from "./grants";
+import { findDeployed, resolveInputs, type Grant } from "./grants";
+import type { GrantWrites } from "./writes";
 
 const PROPERTIES = [...new Set([...ACCESS_PROPERTIES, ...COMPARED_PROPERTIES])];
 
@@ -94,7 +95,8 @@ export function listUndescribed(
  */
 export async function advanceDigests(
     last: GrantDigests,
-    { listOwn, writes }: Pick<Grants, "listOwn" | "writes">,
+    grants: readonly Grant[],
+    writes: GrantWrites,
     children: readonly DeployedChild[],
 ): Promise<string> {
     const advance = async (grant: Grant): Promise<GrantDigests> => {
@@ -119,7 +121,7 @@ export async function advanceDigests(
         });
         return [{ type, suffix, values: Object.fromEntries(values) }];
     };
-    const digests = (await Promise.all(listOwn().map(advance))).flat();
+    const digests = (await Promise.all(grants.map(advance))).flat();
     return canonicalJson(
         digests
             .map((each) => canonicalJson(each))
@@ -129,6 +131,6 @@ export async function advanceDigests(
 }
 
 /** Whether the check has to read the objects, although nothing tells whether they have drifted. */
-export function isUnverified(digests: GrantDigests | undefined, { writes }: Pick<Grants, "writes">): boolean {
+export function isUnverified(digests: GrantDigests | undefined, writes: GrantWrites): boolean {
     return digests === undefined && writes.isAny && pulumi.runtime.isDryRun();
 }

@@ -7,7 +7,7 @@ import { Component, type ComponentKind, type Context } from "../component";
 import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
-import { decidesAccess, type Compared, type Grant } from "./grants";
+import { decidesAccess, type Compared, type Grant, type Grants } from "./grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
 import { GrantWrites } from "./writes";
@@ -73,12 +73,12 @@ export abstract class GateComponent extends Component {
         declaration: AccessDeclaration<Inputs, Rights>,
     ): AccessCheck["passed"] {
         const { grants, declared, keys, writes, lateGrants } = this.__gate;
-        const check = checkAccess(context, declaration, {
+        const own: Grants = {
             listNames: () => Promise.all(lateGrants).then(() => grants),
             listOwn: () => declared.filter(({ isOwn, suffix }) => isOwn || grants.get(suffix) === true),
             keys,
-            writes,
-        });
+        };
+        const check = checkAccess(context, declaration, own, writes);
         this.__gate.check = { ...check, context };
         return check.passed;
     }

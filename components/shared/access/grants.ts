@@ -2,7 +2,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Child } from "../owners/holders";
 import { isGrant, type DeclaredGrants } from "./attempt";
-import type { GrantWrites } from "./writes";
 import { resolvePlanned } from "../arguments/planned-values";
 
 /** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
@@ -39,7 +38,6 @@ export interface Grants {
     readonly listOwn: () => readonly Grant[];
     /** Its KMS keys. They have policies too, but hold data, so the checks of grants are not for them. */
     readonly keys: readonly Compared[];
-    readonly writes: GrantWrites;
 }
 
 export function findDeployed<Deployed extends Pick<Grant, "type" | "suffix">>(
