@@ -31,6 +31,16 @@ export class ResourceChain {
         return resource;
     }
 
+    /** Declares the next resource from its class. */
+    create<Args, T extends pulumi.Resource>(
+        Class: new (name: string, args: Args, opts: pulumi.CustomResourceOptions) => T,
+        name: string,
+        args: NoInfer<Args>,
+        opts?: pulumi.CustomResourceOptions,
+    ): T {
+        return this.add((chained) => new Class(name, args, chained), opts);
+    }
+
     /** Waits until Pulumi has finished the resources, including those that are added meanwhile. */
     async waitForAll(): Promise<void> {
         const { last } = this;

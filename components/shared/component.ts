@@ -128,6 +128,15 @@ export abstract class Component extends pulumi.ComponentResource {
         return { ...this.__portcullis.deployed, parent: this, tags: args.tags ?? {}, protection };
     }
 
+    /**
+     * Returns the properties that the component has assigned, for `registerOutputs`.
+     * @internal
+     */
+    protected collectOutputs(): pulumi.Inputs {
+        const properties = Object.entries(this);
+        return Object.fromEntries(properties.filter(([key]) => key !== "urn" && !key.startsWith("__")));
+    }
+
     /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type AlarmContext } from "./cloudwatch";
 import { policyDocument, viaServiceCondition, type ArnScope, type PolicyDocument } from "./iam-policies";
-import { createRole } from "./iam-role";
+import { createRole, createRolePolicy } from "./iam-role";
 
 interface RoleContext extends AlarmContext {
     /** The account and region of the rules. */
@@ -36,15 +36,10 @@ export function createRuleRole(
     description: string,
     document: pulumi.Output<PolicyDocument>,
 ): RuleRole {
-    const { aws, name, parent, scope, permissionsBoundary } = context;
+    const { aws, scope, permissionsBoundary } = context;
     const trustPolicy = scope.apply(buildRuleTrustPolicy);
     const role = createRole(aws, context, suffix, { description, trustPolicy, permissionsBoundary });
-    const policy = new (aws("iam/rolePolicy").RolePolicy)(
-        `${name}-${suffix}-policy`,
-        { role: role.name, policy: document.apply((value) => JSON.stringify(value)) },
-        { parent },
-    );
-    return { arn: role.arn, policy };
+    return { arn: role.arn, policy: createRolePolicy(aws, context, `${suffix}-policy`, role, document) };
 }
 
 /** Creates a rule that publishes matching events to the topic. Returns the resources that depend on the rule. */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, oncePerRun } from "../../provider/engine/classes/engine";
 import { Refusal } from "../../provider/engine/classes/refusal";
+import { invalidArgsError } from "../../provider/shared/invalid-args";
 import { maskError } from "../../provider/shared/text/mask-arguments";
 import { getNaming, withNaming } from "../../provider/shared/text/naming";
 import { isPlain, valueIfKnown, resolveUrn } from "./arguments/plain-values";
@@ -103,4 +104,13 @@ export function checkWhenKnown<Args, Result>(
         return (): Result => result;
     });
     return valueIfKnown<() => Result>(checked).then((getResult) => getResult?.());
+}
+
+/** Fails the run because of one argument. */
+export function refuseArgument(
+    { kind, name, guard }: { readonly kind: string; readonly name: string; readonly guard: Guard },
+    property: string,
+    reason: string,
+): Promise<never> {
+    return guard(() => Promise.reject(invalidArgsError(kind, name, [{ property, reason }])));
 }

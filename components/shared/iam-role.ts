@@ -34,14 +34,30 @@ export function createRole(
         `${name}-${suffix}`,
         {
             ...settings,
-            assumeRolePolicy: pulumi.Output.isInstance(trustPolicy)
-                ? trustPolicy.apply((document) => JSON.stringify(document))
-                : JSON.stringify(trustPolicy),
+            assumeRolePolicy: formatPolicy(trustPolicy),
             ...(permissionsBoundary !== undefined && { permissionsBoundary }),
             tags: extraTag === undefined ? tags : addTag(tags, extraTag),
         },
         { ...opts, parent },
     );
+}
+
+/** Creates the child `<component>-<suffix>`: an inline policy of the role. */
+export function createRolePolicy(
+    aws: ReturnType<typeof createAwsLoader>,
+    { name, parent }: Pick<ComponentContext, "name" | "parent">,
+    suffix: string,
+    role: Role,
+    document: RoleSpec["trustPolicy"],
+): pulumi.Resource {
+    const args = { role: role.name, policy: formatPolicy(document) };
+    return new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { parent });
+}
+
+function formatPolicy(document: RoleSpec["trustPolicy"]): pulumi.Input<string> {
+    return pulumi.Output.isInstance(document)
+        ? document.apply((value) => JSON.stringify(value))
+        : JSON.stringify(document);
 }
 
 function addTag(tags: Tags, { key, value }: RoleTag): Tags {
