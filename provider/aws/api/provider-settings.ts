@@ -1,8 +1,9 @@
 /** Connects to AWS with the settings of a Pulumi AWS provider, for a call that the provider has no function for. */
+import type { Credentials as Session } from "@aws-sdk/client-sts";
 import { z } from "zod";
 import { expandHome, getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
-import { invalidInput } from "../../shared/errors";
 import { awsClientSettings } from "../../shared/https/aws-client";
+import { readFileText } from "../../shared/input/file-text";
 import { tryParseJson } from "../../shared/json";
 import { AWS_TIMEOUTS, createAwsApi, foreignAnswerError, type AwsApi, type AwsOptions } from "./calls";
 
@@ -10,11 +11,9 @@ type Credentials = NonNullable<AwsOptions["credentials"]>;
 
 const textField = z.string().default("");
 /** Pulumi passes a provider's structured settings as JSON text. */
-const listField = <Item>(item: z.ZodType<Item>) =>
-    z.preprocess(
-        (value) => (typeof value === "string" ? tryParseJson(value) : value),
-        z.array(item).default([]),
-    );
+const jsonField = <Value>(schema: z.ZodType<Value>) =>
+    z.preprocess((value) => (typeof value === "string" ? tryParseJson(value) : value), schema);
+const listField = <Item>(item: z.ZodType<Item>) => jsonField(z.array(item).default([]));
 const roleSchema = z.object({
     roleArn: textField,
     sessionName: textField,
@@ -23,6 +22,7 @@ const roleSchema = z.object({
     tags: z.record(z.string(), z.string()).default({}),
     transitiveTagKeys: z.array(z.string()).default([]),
 });
+const webIdentitySchema = roleSchema.extend({ webIdentityToken: textField, webIdentityTokenFile: textField });
 const settingsSchema = z.object({
     accessKey: textField,
     secretKey: textField,
@@ -31,7 +31,7 @@ const settingsSchema = z.object({
     sharedConfigFiles: listField(z.string()),
     sharedCredentialsFiles: listField(z.string()),
     assumeRoles: listField(roleSchema),
-    assumeRoleWithWebIdentity: z.unknown(),
+    assumeRoleWithWebIdentity: jsonField(webIdentitySchema.optional()),
     endpoints: listField(
         z.object({ autoscaling: textField, sts: textField, cloudhsm: textField, cloudhsmv2: textField }),
     ),
@@ -44,10 +44,6 @@ export async function connectAsProvider(
 ): Promise<AwsApi> {
     const names = settingsSchema.keyof().options;
     const settings = settingsSchema.parse(Object.fromEntries(names.map((name) => [name, readSetting(name)])));
-    if (settings.assumeRoleWithWebIdentity !== undefined) {
-        const problem = "Only the AWS provider itself can sign in with `assumeRoleWithWebIdentity`.";
-        throw invalidInput(undefined, problem, "Set AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE instead.");
-    }
     const { profile } = settings;
     // The SDK reads `endpoint_url` only from the profile in AWS_PROFILE. The variables take precedence over it.
     const hasVariable = Object.keys(process.env).some((name) => /^AWS_\w*ENDPOINT_URL/.test(name));
@@ -70,6 +66,8 @@ export async function connectAsProvider(
             ...(profile && { profile }),
         });
     let aws = connect(await findCredentials(settings));
+    const webIdentity = settings.assumeRoleWithWebIdentity;
+    if (webIdentity?.roleArn) aws = connect(await assumeWithWebIdentity(aws, webIdentity));
     for (const role of settings.assumeRoles.filter(({ roleArn }) => roleArn !== ""))
         aws = connect(await assumeRole(aws, role));
     return aws;
@@ -102,7 +100,24 @@ async function assumeRole(aws: AwsApi, role: z.output<typeof roleSchema>): Promi
         ...(tags.length > 0 && { Tags: tags }),
         ...(role.transitiveTagKeys.length > 0 && { TransitiveTagKeys: role.transitiveTagKeys }),
     });
-    const { AccessKeyId, SecretAccessKey, SessionToken } = answer?.Credentials ?? {};
-    if (!AccessKeyId || !SecretAccessKey || !SessionToken) throw foreignAnswerError("sts:AssumeRole");
+    return toCredentials("sts:AssumeRole", answer?.Credentials);
+}
+
+async function assumeWithWebIdentity(
+    aws: AwsApi,
+    role: z.output<typeof webIdentitySchema>,
+): Promise<Credentials> {
+    const file = role.webIdentityTokenFile || (process.env.AWS_WEB_IDENTITY_TOKEN_FILE ?? "");
+    const answer = await aws.call("sts", "AssumeRoleWithWebIdentity", {
+        RoleArn: role.roleArn,
+        RoleSessionName: role.sessionName || "portcullis",
+        WebIdentityToken: role.webIdentityToken || readFileText(expandHome(file)).trim(),
+    });
+    return toCredentials("sts:AssumeRoleWithWebIdentity", answer?.Credentials);
+}
+
+function toCredentials(call: string, session: Partial<Session> = {}): Credentials {
+    const { AccessKeyId, SecretAccessKey, SessionToken } = session;
+    if (!AccessKeyId || !SecretAccessKey || !SessionToken) throw foreignAnswerError(call);
     return { accessKeyId: AccessKeyId, secretAccessKey: SecretAccessKey, sessionToken: SessionToken };
 }

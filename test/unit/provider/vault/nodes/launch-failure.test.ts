@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import { createAwsApi } from "../../../../../provider/aws/api/calls";
 import { connectAsProvider } from "../../../../../provider/aws/api/provider-settings";
 import { explainLaunchFailure } from "../../../../../provider/vault/nodes/launch-failure";
-import { errorResponse, queryResponse } from "../../../../../tools/services/aws/mock/calls";
+import { errorResponse, queryResponse, type Handlers } from "../../../../../tools/services/aws/mock/calls";
 import { MotoProxy } from "../../../../../tools/services/aws/mock/moto-proxy";
 import { formatActivities, SPOT_QUOTA } from "../../../../support/vault/cluster/scaling-activities";
 import { useTemporaryFolders } from "../../../cleanup";
@@ -66,13 +66,16 @@ describe("with a provider's settings", () => {
     beforeEach(async () => {
         // The handlers answer every call, so there is no moto behind them.
         aws = new MotoProxy("");
+        const startSession: Handlers[string] = (call) =>
+            queryResponse(
+                call,
+                `<Credentials><AccessKeyId>${call.form.RoleArn ?? ""}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken></Credentials>`,
+            );
         aws.use({
             "autoscaling:*": (call) => queryResponse(call, formatActivities({})),
-            "sts:*": (call) =>
-                queryResponse(
-                    call,
-                    `<Credentials><AccessKeyId>${call.form.RoleArn ?? ""}</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken></Credentials>`,
-                ),
+            "sts:*": startSession,
+            // The call is not signed, so it names no service.
+            ":AssumeRoleWithWebIdentity": startSession,
         });
         url = await aws.listen("127.0.0.1");
         for (const name of ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) setVariable(name, "ambient");
@@ -100,6 +103,21 @@ describe("with a provider's settings", () => {
         expect(aws.calls[0]?.form).toMatchObject({ ExternalId: "x", "Tags.member.1.Key": "team" });
     });
 
+    test("signs in with its web identity, without any keys, and then assumes its roles", async () => {
+        for (const name of ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) setVariable(name, undefined);
+        setVariable("AWS_EC2_METADATA_DISABLED", "true");
+        const file = join(createFolder(), "token");
+        writeFileSync(file, "from-file\n");
+        const text = await explainAs({
+            assumeRoleWithWebIdentity: JSON.stringify({ roleArn: "web", webIdentityTokenFile: file }),
+            assumeRoles: [{ roleArn: "second" }],
+        });
+        expect(text).toContain(SPOT_QUOTA);
+        await explainAs({ assumeRoleWithWebIdentity: { roleArn: "web", webIdentityToken: "given" } });
+        expect(aws.calls.flatMap(({ form }) => form.WebIdentityToken ?? [])).toEqual(["from-file", "given"]);
+        expect(listKeys().filter(Boolean)).toEqual(["web", "second", "web"]);
+    });
+
     test("prefers its profile to the environment", async () => {
         const file = join(createFolder(), "credentials");
         writeFileSync(file, "[prod]\naws_access_key_id = profile\naws_secret_access_key = s\n");
@@ -123,9 +141,6 @@ describe("with a provider's settings", () => {
     test("says why it cannot read the reason", async () => {
         aws.use({ "autoscaling:*": (call) => errorResponse(call, "AccessDenied", "No.", 403) });
         expect(await explainAs({})).toMatch(/could not be read: .*autoscaling:DescribeScalingActivities/);
-        expect(await explainAs({ assumeRoleWithWebIdentity: "{}" })).toMatch(
-            /could not be read: .*WebIdentity/,
-        );
         expect(aws.calls).toHaveLength(1);
     });
 });
