@@ -54,7 +54,7 @@ export function assessStack(
 
 /** The order in a state depends on which resource was deployed first. */
 function sortDetails(details: StateDetails): StateDetails {
-    const sortState = (state: ExportedState): ExportedState => ({
+    const sortState = <State extends ExportedState>(state: State): State => ({
         ...state,
         // With the tilde, AccountMfa's last audit, `-keys`, stays behind its first, `-keys-found`.
         resources: sortBy(state.resources, ({ urn, id }) => [`${urn}~`, id]),

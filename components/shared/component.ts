@@ -13,6 +13,7 @@ import { createGuard } from "./guard";
 import type { DeployedContext } from "./labels";
 import { createOwnerCheck } from "./owners/check";
 import { withRevocableGrants } from "./revocable-grants";
+import { formatDeclaredInputs, watchInputs } from "./state/declared-inputs";
 import type { DeployedChild } from "./state/find-deployment";
 import { createDeploymentReader, type DeploymentReader } from "./state/last-deployment";
 import { Progress } from "./progress/progress";
@@ -45,6 +46,7 @@ interface Internals {
     readonly children: readonly pulumi.Resource[];
     /** Lists all that is declared or deployed below the component, by `identifyChild`. */
     readonly listChildIds: () => Promise<readonly string[]>;
+    readonly awsChildren: readonly pulumi.ResourceTransformationArgs[];
     deletionProtection?: boolean | undefined;
 }
 
@@ -75,11 +77,13 @@ export abstract class Component extends pulumi.ComponentResource {
         let checkChild: pulumi.ResourceTransformation | undefined = undefined;
         let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
         let progress: Progress | undefined = undefined;
+        const awsChildren: pulumi.ResourceTransformationArgs[] = [];
         // This one comes after the program's own, which may rename or import a child.
         options.transformations?.push((child) => {
             declaredDependencies.set(child.resource, child.opts.dependsOn);
             const checked = checkChild?.(child) ?? checkOwner?.(child);
             progress?.watch(child);
+            watchInputs(child, awsChildren);
             return checked;
         });
         super(type, name, {}, withRevocableGrants(options, retainWarning));
@@ -99,7 +103,7 @@ export abstract class Component extends pulumi.ComponentResource {
             const last = state === undefined ? [] : await readers.readChildren();
             return [...new Set([...declared, ...last.map(identifyChild)])].sort();
         };
-        this.__portcullis = { deployed, readRenamed, children, listChildIds };
+        this.__portcullis = { deployed, readRenamed, children, listChildIds, awsChildren };
         checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
@@ -137,11 +141,19 @@ export abstract class Component extends pulumi.ComponentResource {
         return Object.fromEntries(properties.filter(([key]) => key !== "urn" && !key.startsWith("__")));
     }
 
+    /**
+     * Lists the children whose values a record keeps.
+     * @internal
+     */
+    protected listRecorded(): readonly pulumi.Resource[] {
+        return [];
+    }
+
     /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
         if (outputs === undefined) return;
-        const { deployed, deletionProtection, children, listChildIds } = this.__portcullis;
+        const { deployed, deletionProtection, children, listChildIds, awsChildren } = this.__portcullis;
         new ProtectionAnchor({ ...deployed, parent: this, deletionProtection }, children);
         if (!canRunProviders()) {
             super.registerOutputs(outputs);
@@ -155,8 +167,10 @@ export abstract class Component extends pulumi.ComponentResource {
                 ? pulumi.output(pulumi.unknown)
                 : JSON.stringify(await listChildIds()),
         }));
+        const recorded = new Set(this.listRecorded());
+        const inputs = formatDeclaredInputs(awsChildren.filter(({ resource }) => !recorded.has(resource)));
         super.registerOutputs(
-            Promise.resolve(outputs).then((own) => ({ ...own, [IDENTITY_OUTPUT]: identity })),
+            Promise.resolve(outputs).then((own) => ({ ...own, ...inputs, [IDENTITY_OUTPUT]: identity })),
         );
     }
 }

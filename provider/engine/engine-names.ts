@@ -91,6 +91,9 @@ export function mapNamings(components: readonly string[]): ReadonlyMap<string | 
 /** The output in which a component stores what it was called (docs/adr/0052). */
 export const IDENTITY_OUTPUT = "deployedAs";
 
+/** The output in which a component stores the inputs of its children in AWS, by `identifyChild` (docs/adr/0084). */
+export const DECLARED_OUTPUT = "declaredInputs";
+
 /** The type of the child that protects a component from deletion. */
 export const ANCHOR_TYPE = `${PACKAGE}:index:Anchor`;
 

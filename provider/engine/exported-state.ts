@@ -51,7 +51,7 @@ export interface StateDetails {
     /** The state with `ENCRYPTED_VALUE` for every secret, even if it was exported with `--show-secrets`. */
     readonly state: ExportedState;
     /** The same with its secrets. Absent unless it was exported with `--show-secrets`. */
-    readonly revealed?: ExportedState;
+    readonly revealed?: ExportedState & Pick<StateDetails, "outputs">;
     /** The URNs of the components. */
     readonly components: readonly string[];
     /** The URNs of the components that have no outputs. Pulumi stores those once the resources they come from exist. */
@@ -121,9 +121,17 @@ export function parseStateDetails(text: string, file: string): StateDetails {
         secrets.areReadable ||= plaintext !== undefined;
         return ENCRYPTED_VALUE;
     });
+    const mapOutputs = (readSecret: ReadSecret) =>
+        new Map(
+            current
+                .filter(({ custom }) => !custom)
+                .map(({ urn, outputs }) => [urn, unwrapProperties(outputs, readSecret)]),
+        );
     return {
         state,
-        ...(secrets.areReadable && { revealed: buildState(deployment, revealSecret) }),
+        ...(secrets.areReadable && {
+            revealed: { ...buildState(deployment, revealSecret), outputs: mapOutputs(revealSecret) },
+        }),
         components: current.filter(({ custom }) => !custom).map(({ urn }) => urn),
         componentsWithoutOutputs: current
             .filter(
@@ -141,11 +149,7 @@ export function parseStateDetails(text: string, file: string): StateDetails {
                     secretGates: unwrapSecrets(secretGates, revealSecret),
                 },
             })),
-        outputs: new Map(
-            current
-                .filter(({ custom }) => !custom)
-                .map(({ urn, outputs }) => [urn, unwrapProperties(outputs, () => ENCRYPTED_VALUE)]),
-        ),
+        outputs: mapOutputs(() => ENCRYPTED_VALUE),
         uninitialized: current
             .filter(({ initErrors }) => (initErrors ?? []).length > 0)
             .map(({ urn }) => urn),

@@ -69,12 +69,15 @@ export async function checkLive(
     }: LiveOptions = {},
 ): Promise<readonly LiveFinding[]> {
     // A replaced resource may already be gone, and its successor describes what should be there.
-    const declared = restoreDeclared(resources.filter(({ isPendingDelete }) => !isPendingDelete));
+    const declared = restoreDeclared(
+        resources.filter(({ isPendingDelete }) => !isPendingDelete),
+        outputs,
+    );
     const current = declared.resources;
     const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
     const { signal, onAnswer, stop } = startDeadline(timeoutMs);
     const getAwsApi = memoize((region) => createAwsApi(region, { signal, onAnswer }));
-    const context = { now, timeoutMs, outscale, allowPlainHttp, outputs, getAwsApi };
+    const context = { now, timeoutMs, outscale, allowPlainHttp, getAwsApi };
     const findings = await Promise.all(probes.map((probe) => runProbe(probe, context, signal))).finally(stop);
     const byTopic = groupBy([...findings, ...declared.findings], ({ component, topic }) =>
         JSON.stringify([component, topic]),

@@ -1,11 +1,14 @@
 /** Undoes what a refresh has copied into the state, so that the probes compare with the program (docs/adr/0084). */
 import { z } from "zod";
+import { DECLARED_OUTPUT, identifyChild } from "../../../provider/engine/engine-names";
 import {
     hasEncrypted,
     parseResourceName,
     type ExportedResource,
+    type StateDetails,
 } from "../../../provider/engine/exported-state";
-import { declaredGrantSchema, ROLE_PROPERTIES } from "../../../provider/shared/access/record";
+import { parseComponentUrn } from "../../../provider/engine/stored-resources";
+import { declaredGrantSchema, GRANT_INPUTS, ROLE_PROPERTIES } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
@@ -13,12 +16,13 @@ import { changed, judgeObservations } from "./drift";
 import type { Answer } from "./probe";
 
 const grantsSchema = z.string().transform(tryParseJson).pipe(z.array(declaredGrantSchema));
+const inputsSchema = z.record(z.string(), z.record(z.string(), z.unknown()));
 
 export interface Declared {
     readonly resources: readonly ExportedResource[];
-    /** The grants that the state has lost. */
+    /** The children that the state has lost. */
     readonly findings: readonly Answer[];
-    /** The names of the components whose records do not have the values, as under 0.5.0. */
+    /** The names of the components whose last update stored no values, as under earlier releases. */
     readonly outdated: ReadonlySet<string>;
 }
 
@@ -35,45 +39,56 @@ function isByHand({ type, inputs, outputs }: ExportedResource, key: string): boo
     );
 }
 
-export function restoreDeclared(resources: readonly ExportedResource[]): Declared {
+/** @param components the outputs of each component, by its URN */
+export function restoreDeclared(
+    resources: readonly ExportedResource[],
+    components: StateDetails["outputs"] = new Map(),
+): Declared {
     const byParent = groupBy(resources, ({ parent = "" }) => parent);
     const listChildren = (urn: string): readonly ExportedResource[] => byParent.get(urn) ?? [];
     const restored = new Map<ExportedResource, ExportedResource["outputs"]>();
     const outdated = new Set<string>();
-    const findings = filterByType(resources, "shared:AccessRecord").flatMap(
-        ({ parent = "", inputs = {} }): Answer[] => {
-            const component = parseResourceName(parent);
-            const grants = grantsSchema.safeParse(inputs.grantValues).data;
-            if (grants === undefined) {
-                outdated.add(component);
-                return [];
+    const findings = [...byParent].flatMap(([parent, direct]): Answer[] => {
+        if (parseComponentUrn(parent) === undefined) return [];
+        const component = parseResourceName(parent);
+        const [record] = filterByType(direct, "shared:AccessRecord");
+        const [grants, secrets = []] = GRANT_INPUTS.map(
+            (key) => grantsSchema.safeParse(record?.inputs?.[key]).data,
+        );
+        const inputs = inputsSchema.safeParse(components.get(parent)?.[DECLARED_OUTPUT]).data;
+        const needsInputs = components.has(parent) && direct.some(({ type }) => type.startsWith("aws:"));
+        if (record === undefined ? needsInputs && !inputs : !grants) outdated.add(component);
+        // A role's policies are its own children.
+        const children = direct.flatMap((child) => [child, ...listChildren(child.urn)]);
+        const byId = groupBy(children, ({ type, id = "" }) => `${type} ${id}`);
+        const byName = groupBy(children, identifyChild);
+        const declarations = [
+            ...Object.entries(inputs ?? {}).map(([key, values]) => {
+                return { name: key.slice(key.indexOf("::") + 2), values, found: byName.get(key) };
+            }),
+            ...[...(grants ?? []), ...secrets].map((each) => ({
+                ...each,
+                found: byId.get(`${each.type} ${each.id}`),
+            })),
+        ];
+        for (const { values, found = [] } of declarations)
+            for (const child of found) {
+                const outputs = restored.get(child) ?? child.outputs;
+                // A value may have become a secret in an update that did not reach the record.
+                const declared = Object.entries(values)
+                    .filter(([key]) => !hasEncrypted(outputs[key]))
+                    .map(
+                        ([key, value]) =>
+                            [key, isByHand(child, key) ? undefined : (value ?? undefined)] as const,
+                    );
+                restored.set(child, { ...outputs, ...Object.fromEntries(declared) });
             }
-            // A role's policies are its own children.
-            const children = listChildren(parent).flatMap((child) => [child, ...listChildren(child.urn)]);
-            const byId = groupBy(children, ({ type, id = "" }) => `${type} ${id}`);
-            const secrets = grantsSchema.safeParse(inputs.secretGrantValues).data ?? [];
-            for (const { type, id, values } of [...grants, ...secrets])
-                for (const child of byId.get(`${type} ${id}`) ?? []) {
-                    const outputs = restored.get(child) ?? child.outputs;
-                    // A value may have become a secret in an update that did not reach the record.
-                    const declared = Object.entries(values)
-                        .filter(([key]) => !hasEncrypted(outputs[key]))
-                        .map(
-                            ([key, value]) =>
-                                [key, isByHand(child, key) ? undefined : (value ?? undefined)] as const,
-                        );
-                    restored.set(child, {
-                        ...outputs,
-                        ...Object.fromEntries(declared),
-                    });
-                }
-            const lost = grants
-                .filter(({ type, id }) => !byId.has(`${type} ${id}`))
-                // An id may repeat a secret argument.
-                .map(({ name }) => changed(`The last update declared ${name}, but the state has lost it.`));
-            return lost.length === 0 ? [] : [{ component, topic: "drift", ...judgeObservations(lost, "") }];
-        },
-    );
+        const lost = declarations
+            .filter(({ found }) => found === undefined)
+            // An id may repeat a secret argument.
+            .map(({ name }) => changed(`The last update declared ${name}, but the state has lost it.`));
+        return lost.length === 0 ? [] : [{ component, topic: "drift", ...judgeObservations(lost, "") }];
+    });
     return {
         resources: resources.map((each) => ({ ...each, outputs: restored.get(each) ?? each.outputs })),
         findings,

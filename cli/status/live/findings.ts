@@ -22,7 +22,9 @@ export async function listLiveFindings(
 ): Promise<readonly Finding[]> {
     const findings = await checkLive(state.resources, { ...options, outputs });
     const canRepeat = revealed !== undefined && findings.some(({ needsSecrets }) => needsSecrets);
-    const repeated = canRepeat ? await checkLive(revealed.resources, { ...options, outputs }) : [];
+    const repeated = canRepeat
+        ? await checkLive(revealed.resources, { ...options, outputs: revealed.outputs })
+        : [];
     return findings.map(({ needsSecrets = false, strayPaths: _paths, ...finding }) => {
         const { component, topic } = finding;
         const result = repeated.find((other) => other.component === component && other.topic === topic);

@@ -44,7 +44,7 @@ export interface LiveOptions {
     readonly outputs?: StateDetails["outputs"];
 }
 
-export interface ProbeContext extends Required<LiveOptions> {
+export interface ProbeContext extends Required<Omit<LiveOptions, "outputs">> {
     /** All probes share a region's clients, which slow down together if AWS throttles. */
     readonly getAwsApi: (region: string) => AwsApi;
 }

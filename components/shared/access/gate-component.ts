@@ -125,6 +125,12 @@ export abstract class GateComponent extends Component {
         return record;
     }
 
+    /** @internal */
+    protected override listRecorded(): readonly pulumi.Resource[] {
+        const { declared, keys } = this.__gate;
+        return [...declared.filter(({ isOwn }) => isOwn), ...keys].map(({ resource }) => resource);
+    }
+
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         if (outputs === undefined) return;
         const stored = this.__gate.outputs;

@@ -17,20 +17,8 @@ export function listHsmProbes(stack: Resources): readonly Probe[] {
         component: name,
         topic: "drift",
         subject: "the HSMs",
-        run: (context) =>
-            judgeDrift(
-                [countHsms(children, context), compareHsms(children, stack, context)],
-                "The HSMs are as deployed.",
-            ),
+        run: (context) => judgeDrift([compareHsms(children, stack, context)], "The HSMs are as deployed."),
     }));
-}
-
-/** A refresh drops a deleted HSM from the state, but the component's outputs still have its address. */
-function countHsms(children: Resources, { outputs }: ProbeContext): Observations {
-    const addresses = outputs.get(children[0]?.parent ?? "")?.hsmAddresses;
-    const count = filterByType(children, HSM_TYPE).length;
-    if (!Array.isArray(addresses) || addresses.length <= count) return [];
-    return [changed(`The last update declared ${addresses.length} HSMs, but the state has ${count}.`)];
 }
 
 async function compareHsms(

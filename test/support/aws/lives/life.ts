@@ -4,11 +4,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
-import { toExportedState } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/exported-state";
 import type { EngineStack, RunResult } from "../../../../tools/pulumi/engine";
 import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
 import { errorResponse } from "../../../../tools/services/aws/mock/calls";
 import { findMoto } from "../../../../tools/services/aws/moto";
+import { callQuery } from "../../../../tools/services/aws/moto-calls";
 import { findSimulator } from "../../../oracles/aws/iam-simulate";
 import { changesOf, OPENING } from "../../shared/deployment";
 import { requireProviders } from "../../shared/providers";
@@ -113,6 +114,15 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             assert.doesNotMatch(preview.stdout, /Who gets in at VaultBackup/);
         }
 
+        async function runStatus() {
+            const { state, outputs } = parseStateDetails(
+                JSON.stringify(await stack.exportState()),
+                "the state",
+            );
+            const environment = { ...aws.environment, PORTCULLIS_SNAPSHOT_S3_ENDPOINT: aws.url };
+            return { ...state, findings: await runChecks(state.resources, environment, { outputs }) };
+        }
+
         before(async function () {
             this.timeout(OPENING);
             const { providers = ["aws"], realKubernetes = false } = life.plugins ?? {};
@@ -143,17 +153,31 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         });
 
         it("shows no drift in `status --live`, which reads the outputs of the real providers", async () => {
-            const { resources } = toExportedState(await stack.exportState(), "the state");
-            const findings = await runChecks(resources, {
-                ...aws.environment,
-                PORTCULLIS_SNAPSHOT_S3_ENDPOINT: aws.url,
-            });
+            const { findings } = await runStatus();
             const findKey = (topic: string) =>
                 [...findings.keys()].find((each) => each.endsWith(` ${topic}`)) ?? topic;
             assertFinding(findings, findKey("drift"), "ok");
             // No job runs here.
             if (life.component === "VaultBackup") assertFinding(findings, findKey("snapshot"), "attention");
         });
+
+        // It has no record.
+        if (life.component === "VaultBackup") {
+            it("shows a change by hand in `status --live` after a refresh has stored it", async () => {
+                const role = (await runStatus()).resources.find(({ type }) => type === "aws:iam/role:Role");
+                const Statement = [{ Effect: "Allow", Principal: { AWS: "*" }, Action: "sts:AssumeRole" }];
+                await callQuery(aws.url, "iam", {
+                    Action: "UpdateAssumeRolePolicy",
+                    Version: "2010-05-08",
+                    RoleName: String(role?.id),
+                    PolicyDocument: JSON.stringify({ Version: "2012-10-17", Statement }),
+                });
+                await stack.refresh();
+                const { findings } = await runStatus();
+                const key = [...findings.keys()].find((each) => each.endsWith(" drift")) ?? "";
+                assertFinding(findings, key, "attention", /trust policy of \S+ has gained .*AWS=\*/);
+            });
+        }
 
         it("takes an unknown value, more arguments, other labels and another order, and replaces nothing", async () => {
             const preview = await stack.preview({ program: program("extended") });

@@ -11,6 +11,9 @@ import { SimulatedStack } from "../../../../support/years/simulated-stack";
 import { LEAST } from "../../../../unit/components/cloudhsm/hsm-cluster/fixture";
 import { hideMocks } from "../../../../unit/components/shared/hide-mocks";
 
+const NO_RULES =
+    "<DescribeSecurityGroupRulesResponse><securityGroupRuleSet/></DescribeSecurityGroupRulesResponse>";
+
 let holders: Holders;
 let server: Awaited<ReturnType<typeof listen>>;
 let cluster: object;
@@ -32,7 +35,9 @@ const declare = (change: Partial<HsmClusterArgs>) => () => {
 beforeAll(async () => {
     holders = await makeHolders();
     server = await listen(
-        createServer((_request, response) => response.end(JSON.stringify({ Clusters: [cluster] }))),
+        createServer(({ headers }, response) =>
+            response.end(headers["x-amz-target"] ? JSON.stringify({ Clusters: [cluster] }) : NO_RULES),
+        ),
     );
     expect((await deployed.up(declare({}))).error).toBeUndefined();
 });
@@ -84,5 +89,10 @@ test("`status --live` finds a replaced HSM, and one that a refresh has dropped",
     assertFinding(await check(replaceLast), "keys drift", "attention", /Run `pulumi refresh`/);
     const dropped = resources.findLast(({ type }) => type.endsWith(":Hsm"));
     const refreshed = resources.filter((each) => each !== dropped);
-    assertFinding(await check((ids) => ids.slice(0, -1), refreshed), "keys drift", "attention", /declared 3/);
+    assertFinding(
+        await check((ids) => ids.slice(0, -1), refreshed),
+        "keys drift",
+        "attention",
+        /declared keys-hsm-\d, but/,
+    );
 });
