@@ -23,7 +23,8 @@ interface AnchorContext extends DeployedContext {
 /**
  * An empty, protected resource that depends on all other children. Pulumi goes on after it has refused a deletion, but
  * spares what the refused resource depends on, and reports nothing more of those. A component without protection
- * declares its anchor too, because Pulumi refuses to remove one that is still protected in the state.
+ * declares its anchor too, because Pulumi refuses to remove one that is still protected in the state. `destroy` deletes
+ * the anchor first, which shows afterwards that it has begun (docs/adr/0052).
  * @param children may still grow, as outputs resolve
  */
 export class ProtectionAnchor extends pulumi.ComponentResource {
@@ -33,7 +34,7 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
         const [off, on] = [`${name}-anchor`, `${name}-${PROTECTED_SUFFIX}`];
         // By the time that this runs, the anchor is among the children itself.
         const listOthers = () => children.filter((child) => child !== this);
-        const anchored = Promise.resolve().then(() => (isProtected ? listAnchored(listOthers) : []));
+        const anchored = Promise.resolve().then(() => listAnchored(listOthers));
         // `fleet destroy` only lifts a protection that the program has not asked for.
         const inputs = deletionProtection === undefined ? { isDefault: true } : {};
         super(ANCHOR_TYPE, isProtected ? on : off, inputs, {

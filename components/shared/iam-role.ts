@@ -36,6 +36,8 @@ export function createRole(
             ...settings,
             assumeRolePolicy: formatPolicy(trustPolicy),
             ...(permissionsBoundary !== undefined && { permissionsBoundary }),
+            // A policy that an interrupted update has put on the role would block its deletion.
+            ...(opts.import === undefined && { forceDetachPolicies: true }),
             tags: extraTag === undefined ? tags : addTag(tags, extraTag),
         },
         { ...opts, parent },

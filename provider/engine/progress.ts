@@ -5,8 +5,8 @@
 import { z } from "zod";
 import { shellQuote } from "../shared/text/shell-quote";
 
-/** The ids of an entry before and after a refresh. A difference in its outputs would count as a change. */
-export const PROGRESS_IDS = { stored: "progress", refreshed: "progress-refreshed" } as const;
+/** An entry's id until a refresh changes it. A difference in its outputs would count as a change. */
+export const PROGRESS_ID = "progress";
 
 const entrySchema = z.object({
     kind: z.enum(["start", "end"]),
@@ -16,8 +16,8 @@ const entrySchema = z.object({
     pair: z.number(),
     /** The deployed children that the program had not declared by the end, by `identifyChild`. Pulumi deletes last. */
     deletions: z.array(z.string()).default([]),
-    /** A gate's record, by `identifyChild`. It depends on the grants, so `destroy` deletes it before them. */
-    record: z.string().optional(),
+    /** The component's anchor, by `identifyChild`. It depends on all children, so `destroy` deletes it before them. */
+    anchor: z.string().optional(),
 });
 export type ProgressEntry = z.input<typeof entrySchema>;
 
@@ -52,7 +52,7 @@ export function listUnfinished<Resource extends Stored>(
         const ends = entries.flatMap((each) => (each?.kind === "end" && each.run === start.run ? each : []));
         const end = ends.find(({ pair }) => pair === start.pair);
         const isLeft = (id: string) => childIds.has(id) && ends.every((each) => each.deletions.includes(id));
-        const isDestroyed = end?.record !== undefined && !childIds.has(end.record);
+        const isDestroyed = end?.anchor !== undefined && !childIds.has(end.anchor);
         return end === undefined || isDestroyed || end.deletions.some(isLeft);
     });
 }

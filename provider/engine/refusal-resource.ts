@@ -2,9 +2,15 @@
 import { z } from "zod";
 import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "./engine-names";
 import { checkInputs } from "./inputs";
-import { PROGRESS_IDS, type ProgressEntry } from "./progress";
+import type { ProgressEntry } from "./progress";
 import { NOTHING_CHANGED, type ResourceType } from "./resource";
-import { exportHoldings, exportRefreshSigns, type Holdings, type RefreshSigns } from "./stack-export";
+import {
+    exportHoldings,
+    exportRefreshSigns,
+    getRefreshedId,
+    type Holdings,
+    type RefreshSigns,
+} from "./stack-export";
 
 const schema = z.object({ message: z.string() });
 type Inputs = z.infer<typeof schema>;
@@ -31,7 +37,7 @@ export const refusalResource: ResourceType<Inputs, State, undefined> = {
     async read(id, { lookup, entry, ...state }, context) {
         // Only a program passes an entry, and only a refresh passes the stored one.
         if (entry !== undefined) return { id, state: { ...state, progress: entry } };
-        if (state.progress !== undefined) return { id: PROGRESS_IDS.refreshed, state };
+        if (state.progress !== undefined) return { id: getRefreshedId(), state };
         // An error with a name of its own is printed without a stack trace.
         if (id !== OWNER_LOOKUP_ID && id !== REFRESH_LOOKUP_ID)
             throw Object.assign(new Error(state.message), { name: "Refusal" });

@@ -18,7 +18,8 @@ import {
     toEngineTypes,
     WITHOUT_STATE,
 } from "./engine-names";
-import { PROGRESS_IDS } from "./progress";
+import { getEngineAddress } from "./engine-watchdog";
+import { PROGRESS_ID } from "./progress";
 import type { Context } from "./resource";
 import { resolveProgram } from "../shared/files/find-program";
 import { LIMITS } from "../shared/input/limits";
@@ -82,7 +83,12 @@ export function listDependentsOfDeleted(token: string, context: RunContext): Pro
     });
 }
 
-/** The URNs of the progress entries that a refresh has read, of the resources whose last write has failed, and of reads. */
+/** An earlier run's refresh may have failed in part, which no state shows. This run's has not, or no program would run. */
+export function getRefreshedId(): string {
+    return `${PROGRESS_ID}-refreshed-${getEngineAddress() ?? ""}`;
+}
+
+/** The URNs of the progress entries that this run has refreshed, of the resources whose last write has failed, and of reads. */
 export type RefreshSigns = Readonly<Record<"refreshed" | "failed" | "reads", readonly string[]>> & {
     /** As JSON, because Pulumi drops null. */
     readonly pendingCreates: string;
@@ -95,7 +101,7 @@ export async function exportRefreshSigns(context: RunContext): Promise<RefreshSi
     ]);
     return {
         pendingCreates: JSON.stringify(pendingCreates),
-        refreshed: resources.filter(({ id }) => id === PROGRESS_IDS.refreshed).map(({ urn }) => urn),
+        refreshed: resources.filter(({ id }) => id === getRefreshedId()).map(({ urn }) => urn),
         reads: resources.filter(({ external }) => external === true).map(({ urn }) => urn),
         failed: resources.filter(({ initErrors }) => (initErrors ?? []).length > 0).map(({ urn }) => urn),
     };
@@ -147,7 +153,7 @@ export function findHoldings(
             account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
             isRetained: retainOnDelete === true,
             isDeleted: pendingReplacement === true,
-            inputs: JSON.stringify(inputs ?? {}, (_key, value: unknown) => hideSecret(value)),
+            inputs: toJsonWithoutSecrets(inputs),
             position,
             dependents: resources
                 .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
@@ -179,15 +185,16 @@ export function exportPendingCreates(context: RunContext): Promise<readonly Pend
                 urn,
                 type,
                 parent: resources.find((each) => each.urn === parent)?.urn,
-                inputs: Object.fromEntries(
-                    Object.entries(inputs ?? {}).map(([key, value]) => [key, hideSecret(value)]),
-                ),
+                // The cast is safe: a secret is never the whole of the inputs.
+                inputs: JSON.parse(toJsonWithoutSecrets(inputs)) as PendingCreate["inputs"],
             }));
     });
 }
 
-function hideSecret(value: unknown): unknown {
-    return SIGNATURE_KEY in Object(value) ? null : value;
+function toJsonWithoutSecrets(inputs: unknown): string {
+    return JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
+        SIGNATURE_KEY in Object(value) ? null : value,
+    );
 }
 
 /** @param parse returns undefined for the state of another stack */

@@ -19,7 +19,6 @@ import { wrapInlineProgram } from "./inline-program";
 import { isRefusalEvent, findAccessTables, findWarnings, readMark } from "./messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
-import type { Mark } from "../../provider/shared/text/marks";
 import { LIMITS } from "../../provider/shared/input/limits";
 
 export type FleetOperation = "preview" | "up" | "refresh" | "destroy";
@@ -82,20 +81,6 @@ export async function runAccount(
     settings: EngineSettings,
     options: RunAccountOptions,
 ): Promise<AccountAttempt> {
-    const marks: Mark[] = [];
-    const attempt = await runEngine(operation, account, settings, { ...options, refresh: false, marks });
-    // After an update that did not finish, a component refuses the next one unless it has a refresh.
-    if (operation !== "up" || !marks.some(({ needsRefresh }) => needsRefresh !== undefined)) return attempt;
-    return runEngine(operation, account, settings, { ...options, refresh: true, marks });
-}
-
-/** @param options `marks` receives those of the run's messages */
-async function runEngine(
-    operation: FleetOperation,
-    account: ResolvedAccount,
-    settings: EngineSettings,
-    options: RunAccountOptions & { readonly refresh: boolean; readonly marks: Mark[] },
-): Promise<AccountAttempt> {
     let changes: AccountResult["changes"] = {};
     let resourcesDone = 0;
     const refusals: EngineEvent[] = [];
@@ -148,28 +133,33 @@ async function runEngine(
                 errors.push(describeViolation(event.policyEvent));
             else if (event.policyEvent) warn(describeViolation(event.policyEvent));
             if (isRefusalEvent(event)) refusals.push(event);
-            const mark = readMark(event);
-            if (mark !== undefined) options.marks.push(mark);
+            // After an update that did not finish, a component refuses the next one unless it has a refresh.
+            if (operation === "up" && readMark(event)?.needsRefresh !== undefined) runOptions.refresh = true;
             options.onProgress?.(resourcesDone);
         };
         const { signal } = cancellation;
         const runOptions = {
-            color: "never",
+            color: "never" as const,
+            refresh: false,
             signal,
             onEvent,
             configFile,
             policyPacks,
             policyPackConfigs,
-            ...(options.refresh && { refresh: true }),
-        } as const;
+        };
         // The Automation API's `up` skips the preview, and would be refused only after it has written a managed policy.
-        if (operation === "up") {
-            const noteCount = notes.length;
+        const preview = async (): Promise<void> => {
+            const [noteCount, { refresh }] = [notes.length, runOptions];
             signal.throwIfAborted();
-            await stack.preview(runOptions);
+            // The verdict of a preview that turns out to need a refresh does not count.
+            await stack.preview(runOptions).catch((error: unknown) => {
+                if (runOptions.refresh === refresh) throw error;
+            });
             inlineProgram?.close();
-            [notes.length, resourcesDone, changes] = [noteCount, 0, {}];
-        }
+            [notes.length, errors.length, refusals.length, resourcesDone, changes] = [noteCount, 0, 0, 0, {}];
+            if (runOptions.refresh !== refresh) await preview();
+        };
+        if (operation === "up") await preview();
         signal.throwIfAborted();
         if (operation === "destroy") await liftDefaultProtection(runPulumi);
         await stack[operation](runOptions);

@@ -86,6 +86,7 @@ function buildStack(
         PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true",
         ...account.environment,
     });
+    const isOutscale = [...config, ...environment].some(([key]) => /^(outscale:|OSC_)/.test(key));
     return {
         apiVersion: "pulumi.com/v1",
         kind: "Stack",
@@ -103,6 +104,8 @@ function buildStack(
             ...(secretConfig.length > 0 && { secretsRef: toResourceRefs(secretConfig) }),
             envRefs: toResourceRefs(environment),
             ...(prerequisites.length > 0 && { prerequisites }),
+            // An update that follows a failed one needs it. OUTSCALE's does not, and it would revive a key ended by hand.
+            ...(!isOutscale && { refresh: true }),
             // Only an update renews certificates and keys, and by default the operator runs each commit once.
             continueResyncOnCommitMatch: true,
             resyncFrequencySeconds: git.branch === undefined ? RESYNC_SECONDS.commit : RESYNC_SECONDS.branch,

@@ -72,7 +72,8 @@ function countComponents(urn: string): number {
 
 async function toHolder({ type, name, props }: pulumi.ResourceTransformationArgs): Promise<Holder> {
     const inputs: Readonly<Record<string, unknown>> = props;
-    const entries = listIdentifyingProperties(type).map(async (property) => {
+    const entries = listIdentifyingProperties(type).map(async (path) => {
+        const [property = ""] = path.split(".");
         const { all } = await resolvePlanned(inputs[property]);
         return [property, all === UNKNOWN ? null : all] as const;
     });

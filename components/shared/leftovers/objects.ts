@@ -118,6 +118,11 @@ const KINDS: Readonly<Record<string, Kind>> = {
             );
         },
     },
+    "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding": {
+        properties: ["metadata.name", "metadata.namespace"],
+        remove: (get) =>
+            `kubectl delete rolebinding ${shellQuote(get("metadata.name"))} --namespace ${shellQuote(get("metadata.namespace"))}`,
+    },
     "vault:appRole/authBackendRole:AuthBackendRole": describeVault("auth/{backend}/role/{roleName}"),
     "vault:identity/group:Group": describeVault("identity/group/name/{name}"),
     // Only the lost answer had the alias's id. The alias goes with its group, which an update creates again.
@@ -149,10 +154,15 @@ export function findLeftovers(
 
 function holds(holder: Holder, { type, urn, inputs }: PendingCreate): boolean {
     const isSame = (property: string): boolean =>
-        [holder.inputs[property], inputs[property]].includes(null)
+        [pick(holder.inputs, property), pick(inputs, property)].includes(null)
             ? holder.name === parseUrn(urn).name
-            : toText(holder.inputs[property]) === toText(inputs[property]);
+            : toText(pick(holder.inputs, property)) === toText(pick(inputs, property));
     return holder.type === type && listIdentifyingProperties(type).every(isSame);
+}
+
+/** @param path a property, or a dotted path. All that is inside a secret is null. */
+function pick(inputs: unknown, path: string): unknown {
+    return path.split(".").reduce((value, key): unknown => value && Reflect.get(Object(value), key), inputs);
 }
 
 /** IAM stores an issuer without its scheme. */
@@ -165,7 +175,7 @@ function toText(value: unknown): string {
 
 export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisError {
     const lines = leftovers.map(({ type, urn, inputs }) => {
-        const get = (property: string): string => toText(inputs[property]);
+        const get = (property: string): string => toText(pick(inputs, property));
         const has = (property: string): boolean => get(property) !== "";
         const [variable, place] = type.startsWith("aws:")
             ? ["AWS_REGION", "region"]
@@ -176,14 +186,14 @@ export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisE
         return `  ${placed}  # ${parseUrn(urn).name}`;
     });
     const hasSecret = leftovers.some(({ type, inputs }) =>
-        listIdentifyingProperties(type).some((property) => inputs[property] === null),
+        listIdentifyingProperties(type).some((property) => pick(inputs, property) === null),
     );
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem:
             "An update was interrupted while it created objects that give access. They may exist, but Pulumi does not manage them, and no refresh finds them.",
         remedy: [
-            "Delete each with the stack's credentials and region, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
+            "Delete each with the stack's credentials, region or cluster, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
             ...new Set(lines),
             "  pulumi refresh --clear-pending-creates --yes",
             ...(leftovers.some(({ type }) => type.startsWith("vault:"))

@@ -14,6 +14,7 @@ import {
     mayGoWithoutState,
     PACKAGE,
     parseUrn,
+    WITHOUT_STATE,
 } from "../../../provider/engine/engine-names";
 import {
     formatRefreshCommand,
@@ -30,7 +31,7 @@ import { getRefusalState, type Guard } from "../guard";
 import { Leftovers } from "../leftovers/check";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
-import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
+import type { DeployedChild } from "../state/find-deployment";
 import type { DeploymentReader } from "../state/last-deployment";
 
 /** A start entry, the children that wait for it, and the end entry. */
@@ -52,9 +53,10 @@ export class Progress {
     /** The objects that the component only reads, by `identifyChild`. */
     private readonly reads = new Set<string>();
     private readonly pairs: Pair[] = [];
-    /** A gate's record, by `identifyChild`, once it exists. */
-    private record: string | undefined;
-    private findRecord: (() => Promise<string | undefined>) | undefined;
+    /** The anchor that the state has, or is about to get, and the declared one. Both are by `identifyChild`. */
+    private readonly anchor: { expected?: string | undefined; declared?: string } = {};
+    /** Whether this update runs without the refresh that it needs, so that the next one still needs it. */
+    private isStale = false;
     private open: Pair | undefined;
     private readonly leftovers = new Leftovers();
 
@@ -73,13 +75,10 @@ export class Progress {
     /** Call it from the component's last transformation, for everything below the component. */
     public watch({ resource, type, name, opts }: pulumi.ResourceTransformationArgs): void {
         if (opts.id !== undefined) this.reads.add(identifyChild({ type, name }));
+        if (type === ANCHOR_TYPE && opts.parent === this.context.parent)
+            this.anchor.declared = identifyChild({ type, name });
         if (opts.id !== undefined || type === ANCHOR_TYPE) return;
         this.declared.push(resource);
-        if (type.endsWith(":AccessRecord") && name === `${this.context.name}-${RECORD_SUFFIX}`)
-            this.findRecord = async () =>
-                pulumi.CustomResource.isInstance(resource) && (await valueIfKnown(resource.id))
-                    ? identifyChild({ type, name })
-                    : undefined;
         // A child of nested components is watched by the innermost.
         if (!trustsState(type) || watched.has(resource)) return;
         watched.add(resource);
@@ -106,7 +105,9 @@ export class Progress {
             );
         // Releases up to 0.6.0 stored no entries.
         const isOutdated = entries.length === 0 && children.some(({ type }) => trustsState(type));
-        if ((findUnfinished().length === 0 && !isOutdated) || mayGoWithoutState()) return;
+        const isUnfinished = findUnfinished().length > 0;
+        this.isStale = isUnfinished && mayGoWithoutState();
+        if ((!isUnfinished && !isOutdated) || mayGoWithoutState()) return;
         // Only an export has the ids and the errors, and what `up --refresh` has just read.
         const { refreshed, failed, reads, pendingCreates } = await lookUpRefresh(`${name}:refresh`, parent);
         await this.leftovers.load(pendingCreates, parent, children);
@@ -119,6 +120,7 @@ export class Progress {
         const problem = `The last update of "${name}" did not finish, so the state may not show what it has written.`;
         const stack = `${pulumi.getOrganization()}/${pulumi.getStack()}`.replace(/^organization\//, "");
         const remedy = `Run \`${formatRefreshCommand(stack)}\`.`;
+        announce({ needsRefresh: 1 });
         // A preview does not store its refresh, so it cannot tell whether the update will have one.
         if (pulumi.runtime.isDryRun()) {
             warn(`${problem} An update without a refresh is refused. ${remedy}`, parent);
@@ -126,11 +128,10 @@ export class Progress {
         }
         // A state without entries gets one, by which the next update recognises the refresh.
         await this.pairs[0]?.storeStart();
-        announce({ needsRefresh: 1 });
         throw new PortcullisError({
             code: "InvalidConfiguration",
             problem: `${problem} This update has not changed it.`,
-            remedy,
+            remedy: `${remedy} If a service is down, so that the refresh fails, repair it first in an update with ${WITHOUT_STATE}=1.`,
         });
     }
 
@@ -162,7 +163,7 @@ export class Progress {
                 isStored ? [storeProgress(`${name}:${kind}-${number}`, entry, parent)] : [],
             );
             const write = async (run: string, deletions: readonly string[] = []) => {
-                store({ kind, run, pair: number, deletions: [...deletions], record: this.record });
+                store({ kind, run, pair: number, deletions: [...deletions], anchor: this.anchor.expected });
                 return resolveInput((await resources).map(({ urn }) => urn));
             };
             return { resources, write };
@@ -171,7 +172,8 @@ export class Progress {
         const pair: Pair = {
             start: start.resources,
             storeStart: () => start.write(this.run),
-            storeEnd: (deletions) => end.write(deletions === undefined ? "" : this.run, deletions),
+            storeEnd: (deletions) =>
+                end.write(deletions === undefined || this.isStale ? "" : this.run, deletions),
             writes: [],
         };
         this.pairs.push(pair);
@@ -185,17 +187,24 @@ export class Progress {
     private async waitForChildren(pair: Pair): Promise<void> {
         await this.check();
         const deployed = await this.reader.readChildren();
+        const depth = countComponents(await resolveUrn(this.context.parent.urn));
+        // A nested component has its own entries and its own anchor.
+        const anchors = deployed.filter(
+            ({ urn, type }) => type === ANCHOR_TYPE && countComponents(urn) === depth + 1,
+        );
+        this.anchor.expected = anchors.map(identifyChild)[0];
         let urns: readonly (string | undefined)[] = [];
         // More children may be declared as outputs resolve.
         while (urns.length < this.declared.length)
             urns = await Promise.all(this.declared.map(({ urn }) => valueIfKnown(urn)));
         this.open = undefined;
-        this.record = await this.findRecord?.();
         await this.context.guard(() => this.leftovers.assertTakenOver());
+        // A run with `--target` that skips a new child does not create the anchor.
+        const custom = this.declared.filter((child) => pulumi.CustomResource.isInstance(child));
+        const ids = await Promise.all(custom.map(({ id }) => valueIfKnown(id)));
+        if (ids.every(Boolean)) this.anchor.expected = this.anchor.declared;
         const declared = new Set(urns);
-        const depth = countComponents(await resolveUrn(this.context.parent.urn));
         const deletions = deployed
-            // A nested component has its own entries.
             .filter(
                 ({ urn, type }) => trustsState(type) && !declared.has(urn) && countComponents(urn) <= depth,
             )

@@ -1,7 +1,7 @@
 /** Defines Refusal, a resource that a component declares to report an error found after construction. */
 import type * as pulumi from "@pulumi/pulumi";
 import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "../engine-names";
-import { PROGRESS_IDS, type ProgressEntry } from "../progress";
+import { PROGRESS_ID, type ProgressEntry } from "../progress";
 import type { Holdings, RefreshSigns } from "../stack-export";
 import { DynamicResource } from "./dynamic";
 import { getFullStackName } from "./engine";
@@ -41,7 +41,7 @@ export function lookUpRefresh(name: string, parent: pulumi.Resource): Promise<Re
 /** Stores the entry once it resolves. It is a read, which `--target` cannot skip and no summary counts as a change. */
 export function storeProgress(name: string, entry: Promise<ProgressEntry>, parent: pulumi.Resource): Refusal {
     const args = { message: "", entry };
-    const read = new Refusal(name, args, { parent, id: PROGRESS_IDS.stored, protect: false });
+    const read = new Refusal(name, args, { parent, id: PROGRESS_ID, protect: false });
     // It is declared late, so a dependency on it would be a matter of timing, which a saved plan does not allow.
     hideFromDependents(read, parent);
     return read;

@@ -26,7 +26,7 @@ import {
     type KeyRotation,
     type PreviousKey,
 } from "./timing";
-import { createVerifiedKey } from "./creation";
+import { createVerifiedKey, removePendingKeys } from "./creation";
 import { findKeyDrift, hasSameSettings } from "./drift";
 import {
     announceRotation,
@@ -170,7 +170,9 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         if (previous && !isAdopted(previous.accessKeyId))
             await removeKey(api, previous.accessKeyId, userName, now);
         if (isAdopted(accessKeyId)) return;
-        const liveKey = findKey(await listKeysIfUserExists(api, userName), accessKeyId);
+        const keys = await listKeysIfUserExists(api, userName);
+        await removePendingKeys(api, keys, state, now);
+        const liveKey = findKey(keys, accessKeyId);
         // A key that seems deleted may be a key of the root user, which other users cannot see.
         if (liveKey === undefined) return refuseIfRootKeysHidden(api, userName);
         if (originalSettings === undefined) return removeKey(api, accessKeyId, userName, now);

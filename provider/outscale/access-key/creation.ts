@@ -4,7 +4,7 @@ import { PartialFailure, type Context } from "../../engine/resource";
 import { PENDING_TAG_PREFIX, type AccessKeyInputs } from "./inputs";
 import type { AccessKeyState } from "./state";
 import { computeExpirationDate } from "./timing";
-import { createKey, findKeyFailure, listUserKeys, removeKey, updateKey } from "./account-keys";
+import { createKey, findKeyFailure, listUserKeys, removeKey, updateKey, type OwnedKey } from "./account-keys";
 import { createOnce, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration } from "../dates";
 import { readPolicy } from "../policy/account-record";
@@ -12,8 +12,7 @@ import { assertWithinMaximum } from "../policy/limits";
 
 /**
  * Creates a key with a temporary ("pending") tag, and sets the final tag once a test call has succeeded. Other keys
- * with the pending tag are left over from an interrupted run or a lost response, and are removed. A key is spared if it
- * is in `lastState`, or if another resource in this process has just created it (`api.claimedIds`).
+ * with the pending tag are left over from an interrupted run or a lost response, and are removed.
  */
 export async function createVerifiedKey(
     api: OutscaleApi,
@@ -23,13 +22,9 @@ export async function createVerifiedKey(
 ): Promise<AccessKeyState> {
     const { userName } = inputs;
     const pendingTag = PENDING_TAG_PREFIX + inputs.tag;
-    const idsInState = [lastState?.accessKeyId, lastState?.previous?.accessKeyId];
     const removeLeftoverKeys = async (): Promise<undefined> => {
-        for (const { accessKeyId, tag } of await listUserKeys(api, userName)) {
-            const isLeftover =
-                tag === pendingTag && !idsInState.includes(accessKeyId) && !api.claimedIds.has(accessKeyId);
-            if (isLeftover) await removeKey(api, accessKeyId, userName, context.now());
-        }
+        const keys = await listUserKeys(api, userName);
+        await removePendingKeys(api, keys, { ...lastState, tag: inputs.tag }, context.now());
     };
     return api.runExclusively(async () => {
         await removeLeftoverKeys();
@@ -57,6 +52,19 @@ export async function createVerifiedKey(
         }
         return state;
     });
+}
+
+/** Spares the resource's own keys, and those that another resource in this process has just created. */
+export async function removePendingKeys(
+    api: OutscaleApi,
+    keys: readonly OwnedKey[],
+    own: Pick<AccessKeyState, "tag"> & Partial<AccessKeyState>,
+    now: Date,
+): Promise<void> {
+    const spared = [own.accessKeyId, own.previous?.accessKeyId, ...api.claimedIds];
+    for (const { accessKeyId, userName, tag } of keys)
+        if (tag === PENDING_TAG_PREFIX + own.tag && !spared.includes(accessKeyId))
+            await removeKey(api, accessKeyId, userName, now);
 }
 
 function keyNotWorkingError(accessKeyId: string, cause: Error): PortcullisError {

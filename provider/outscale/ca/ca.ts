@@ -19,7 +19,7 @@ import { deleteOnce } from "../api/exactly-once";
 import { READ_CACHE_MS } from "../read-cache";
 import { readRules } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
-import { isSiblingDescription } from "./siblings";
+import { findStrayBackupRules, isSiblingDescription } from "./siblings";
 import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
 import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
@@ -127,7 +127,8 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         if (live === undefined || isStillDeclared(live, Cas, declared, isSameCa)) return;
         if (state.foundDescription === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
         if (state.foundDescription !== undefined) return updateDescription(api, id, state.foundDescription);
-        const rules = (await readRules(api)).filter(({ CaIds }) => CaIds.includes(id));
+        const liveRules = await readRules(api);
+        const rules = liveRules.filter(({ CaIds }) => CaIds.includes(id));
         // Pulumi has deleted the rules that it knows, so an interrupted update has created these.
         const leftovers = rules.filter(
             ({ CaIds, Description }) => CaIds.length === 1 && isSiblingDescription(state, Description),
@@ -138,7 +139,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
             state.plan === undefined
                 ? state.protect
                 : await getProtectedForDeletion(id, state, ca.token, apiContext);
-        for (const { ApiAccessRuleId } of leftovers)
+        for (const { ApiAccessRuleId } of [...leftovers, ...findStrayBackupRules(state, liveRules, context)])
             await deleteRuleSafely(ApiAccessRuleId, { current: protectedIdentities }, apiContext);
         // Delete only if every protected identity can still call the API afterwards.
         await narrowAccess(apiContext, {

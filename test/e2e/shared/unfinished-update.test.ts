@@ -85,6 +85,11 @@ describe("an update that did not finish", function () {
         await assert.rejects(up("10m"), REFUSAL);
         await assert.rejects(up("10m", { refresh: true, target: ["**::pki-access"] }), REFUSAL);
         assert.deepEqual(calls.names, []);
+        // An earlier run's refresh may have missed the role, as this one does.
+        await vault.stack.refresh({ target: ["**::pki:start-1"] });
+        await assert.rejects(up("10m"), REFUSAL);
+        await up("10m", { environment: { PORTCULLIS_WITHOUT_STATE: "1" } });
+        await assert.rejects(up("10m"), REFUSAL);
         await up("10m", { refresh: true });
         assert.equal(await readTtl(), 600);
         await up("10m", { expectNoChanges: true });

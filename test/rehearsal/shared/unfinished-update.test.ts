@@ -60,11 +60,11 @@ describe("an update that did not finish, through the plugin", function () {
         await stack.up(run("ada"));
     });
 
-    it("needs a refresh after a killed destroy, which may be a run of its own", async () => {
+    it("needs a refresh after a killed destroy, even one that follows a refresh", async () => {
+        await stack.refresh();
         await killAt("delete", (environment) => stack.destroy({ environment }));
         await assert.rejects(stack.up(run("ada")), REFUSAL);
-        await stack.refresh();
-        await stack.up(run("ada"));
+        await stack.up({ ...run("ada"), refresh: true });
     });
 
     it("is seen by its attempt in a state without entries, as release 0.6.0 leaves it", async () => {

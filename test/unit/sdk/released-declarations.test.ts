@@ -58,6 +58,10 @@ const INTENDED: readonly IntendedDifference[] = [
         reason: "The jobs name their backup in PORTCULLIS_SNAPSHOT_SAVED_BY.",
     },
     {
+        path: /^aws:iam\/role:Role \S+ inputs forceDetachPolicies$/,
+        reason: "A policy that an interrupted update has left does not block the deletion of its role.",
+    },
+    {
         path: /:Gateway \S+ inputs metadata annotations$/,
         reason: "A Gateway has no issuer annotation, because its Certificates are declared.",
     },

@@ -21,6 +21,7 @@ const common = {
     workspaceTemplate: { spec: { resources } },
     projectRepo: git.repo,
     commit: COMMIT,
+    refresh: true,
     continueResyncOnCommitMatch: true,
     resyncFrequencySeconds: 24 * 60 * 60,
     serviceAccountName: "portcullis-fleet",
@@ -67,6 +68,14 @@ test("the account of the pods comes first, then the canaries, then those that wa
     ]);
 });
 
+test.each([{ config: { "outscale:region": "eu-west-2" } }, { environment: { OSC_REGION: "eu-west-2" } }])(
+    "an account at OUTSCALE is not refreshed: %j",
+    (settings) => {
+        const [, , stack] = manifests({ source: { git }, accounts: [{ name: "a", ...settings }] });
+        expect(stack?.spec).not.toHaveProperty("refresh");
+    },
+);
+
 test("says everything that the fleet says; secrets by reference alone", () => {
     const [, , stack] = manifests({
         source: {
@@ -111,6 +120,7 @@ test("says everything that the fleet says; secrets by reference alone", () => {
             AWS_REGION: { type: "Literal", literal: { value: "eu-west-1" } },
             PASS: secret("pulumi", "pass"),
         },
+        refresh: true,
         continueResyncOnCommitMatch: true,
         resyncFrequencySeconds: 60 * 60,
         serviceAccountName: "runner",

@@ -4,6 +4,7 @@ import { findLeftovers, leftoversError } from "../../../../../components/shared/
 import type { PendingCreate } from "../../../../../provider/engine/stack-export";
 
 const POLICY = "aws:iam/rolePolicy:RolePolicy";
+const BINDING = "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding";
 const toCreate = (type: string, inputs: PendingCreate["inputs"]): PendingCreate => ({
     urn: `urn:pulumi:prod::shop::portcullis:index:Any$${type}::child`,
     type,
@@ -22,6 +23,17 @@ test.each<[string, string, PendingCreate["inputs"], number]>([
     expect(findLeftovers(pending, [{ type: POLICY, name, inputs }])).toHaveLength(count);
 });
 
+test.each<[unknown, number]>([
+    [{ name: "tokens", namespace: "a" }, 0],
+    [{ name: "tokens", namespace: "b" }, 1],
+    [null, 0],
+])("a pending binding beside one with the metadata %j", (metadata, count) => {
+    const pending = [toCreate(BINDING, { metadata: { name: "tokens", namespace: "a" } })];
+    expect(findLeftovers(pending, [{ type: BINDING, name: "child", inputs: { metadata } }])).toHaveLength(
+        count,
+    );
+});
+
 test("an object that gives no access is not left over", () => {
     expect(findLeftovers([toCreate("aws:sqs/queue:Queue", { name: "events" })], [])).toEqual([]);
 });
@@ -32,6 +44,11 @@ test.each<[string, PendingCreate["inputs"], string]>([
         "vault:index/policy:Policy",
         { name: "sign", namespace: "a" },
         "VAULT_NAMESPACE=a; bao delete sys/policies/acl/sign",
+    ],
+    [
+        BINDING,
+        { metadata: { name: "tokens", namespace: "a" } },
+        "  kubectl delete rolebinding tokens --namespace a ",
     ],
     ["vault:identity/group:Group", { name: null }, "In place of SECRET"],
     [

@@ -94,6 +94,18 @@ describe("making a key", () => {
         expect(ids).not.toContain(left);
     });
 
+    test("in a rotation that was stopped leaves no key once the resource is deleted", async () => {
+        const { account } = accountWithClock();
+        const { id, state } = await accessKey.create(inputs(), startProcess(account).context);
+        const other = putKey(account, { Tag: "portcullis-pending p/s other" });
+        putKey(account, { Tag: "portcullis-pending p/s key" });
+        await accessKey.delete(id, state, startProcess(account).context);
+        expect(account.snapshot().keys.map(({ AccessKeyId }) => AccessKeyId)).toEqual([
+            account.accessKey,
+            other,
+        ]);
+    });
+
     test("that does not work is taken back, and said", async () => {
         const { account } = accountWithClock();
         const process = startProcess(account, {

@@ -89,6 +89,24 @@ describe("delete", () => {
         expect(account.rules().some((rule) => rule.ApiAccessRuleId === ruleId)).toBe(outcome !== "deleted");
     });
 
+    test.each<[string, string, (ruleId: string) => object, boolean]>([
+        ["that no proof lists", "p/s", () => ({}), false],
+        ["that a proof lists", "p/s", (ruleId) => ({ rules: [{ ruleId }] }), true],
+        ["in `knownRules`", "p/s", (ruleId) => ({ knownRules: [ruleId] }), true],
+        ["of another stack", "p/other", () => ({}), true],
+    ])("of AccountMfa, beside a backup rule %s", async (_title, stack, toProof, stays) => {
+        const id = putCa(account, inputs.caPem, "p/s account-ca-1");
+        const description = `${stack} account-backup-rule`;
+        const ruleId = putRule(account, { ipRanges: ["198.51.100.0/24"], description });
+        const { context } = start();
+        context.declared.add("outscale:ApiAccessProof", {
+            inputs: { rules: [], ...toProof(ruleId) },
+            last: {},
+        });
+        await ca.delete(id, state(id, { description: "p/s account-ca-1", plan: "account" }), context);
+        expect(account.rules().some((rule) => rule.ApiAccessRuleId === ruleId)).toBe(stays);
+    });
+
     test("is refused where a rule names it again by the time of the call, and a holder would be out", async () => {
         const id = putCa(account, inputs.caPem, "p/s ca");
         setRules(account, [{ ipRanges: ["198.51.100.0/24"] }]);
