@@ -14,6 +14,7 @@ import type { UpOptions } from "../../../tools/pulumi/engine";
 import { WatchedCalls } from "../../support/failed-updates/calls";
 import { openProxiedVault } from "../../support/failed-updates/vault-gates";
 import { OPENING } from "../../support/shared/deployment";
+import { setEnvironment } from "../../support/shared/environment";
 
 const ROLE = "auth/approle/role/cert-manager";
 const COMMAND = /`pulumi up --refresh --yes --stack test`/;
@@ -88,7 +89,8 @@ describe("an update that did not finish", function () {
         // An earlier run's refresh may have missed the role, as this one does.
         await vault.stack.refresh({ target: ["**::pki:start-1"] });
         await assert.rejects(up("10m"), REFUSAL);
-        await up("10m", { environment: { PORTCULLIS_WITHOUT_STATE: "1" } });
+        const restore = setEnvironment({ PORTCULLIS_WITHOUT_STATE: "1" });
+        await up("10m").finally(restore);
         await assert.rejects(up("10m"), REFUSAL);
         await up("10m", { refresh: true });
         assert.equal(await readTtl(), 600);

@@ -5,13 +5,16 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import * as pulumi from "@pulumi/pulumi";
-import { before, describe, it } from "mocha";
+import { after, before, describe, it } from "mocha";
 import { Component } from "../../../components/shared/component";
 import { Refusal } from "../../../provider/engine/classes/refusal";
 import { FederatedCredentials } from "../../../sdk/aws";
 import { driveFleet, readFleet } from "../../../sdk/fleet";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 import { awsStacks } from "../../support/aws/aws-stacks";
+import { listRoles } from "../../support/aws/lives/account";
+import { openAws } from "../../support/failed-updates/aws-gates";
+import { WatchedCalls } from "../../support/failed-updates/calls";
 import { openFleet } from "../../support/fleet/fleet";
 import { oidc, toRun } from "../../support/shared/components/refactored-wrapper";
 
@@ -84,6 +87,38 @@ describe("an update that did not finish, through the plugin", function () {
         });
         await assert.rejects(stack.up(run("ada")), REFUSAL);
         await stack.up({ ...run("ada"), refresh: true });
+    });
+});
+
+describe("an update that did not finish, on AWS's provider", function () {
+    this.timeout(600_000);
+    const closers: (() => unknown)[] = [];
+    after(async () => {
+        for (const close of closers.reverse()) await close();
+    });
+
+    it("leaves no policy that blocks `destroy`", async function () {
+        const calls = new WatchedCalls();
+        calls.listLockedOut = () => Promise.resolve([]);
+        const { aws, stack } = await openAws({
+            calls,
+            hook: this,
+            onEnd: (close) => void closers.push(close),
+        });
+        const all = { Version: "2012-10-17", Statement: [{ Effect: "Allow", Action: "*", Resource: "*" }] };
+        const roles = { ci: { subjects: ["ada"], inlinePolicies: { all } } };
+        calls.reset({ name: "PutRolePolicy ci all", kill: () => void stack.kill() });
+        await assert.rejects(
+            stack.up(
+                toRun(() => new FederatedCredentials("sso", { oidc, roles, deletionProtection: false })),
+            ),
+            /killed/,
+        );
+        calls.reset();
+        await stack.cancel();
+        await stack.destroy();
+        assert.ok(calls.names.includes("DeleteRolePolicy ci all"), calls.names.join(", "));
+        assert.deepEqual(await listRoles(aws), []);
     });
 });
 

@@ -31,6 +31,7 @@ export const IDENTITY_TYPES: Readonly<Record<string, ResourceType>> = {
             "name",
             "description",
             "assumeRolePolicy",
+            "forceDetachPolicies",
             "maxSessionDuration",
             "path",
             "permissionsBoundary",
