@@ -150,7 +150,7 @@ function formatExpiries(
             .flatMap((group) => [
                 ...group.slice(0, maxInGroup).flatMap((expiry) => formatExpiry(expiry, now)),
                 ...formatRest(group.slice(maxInGroup), "more like it"),
-                ...(hasSteps ? formatItem("", group[0]?.renewal ?? "") : []),
+                ...(hasSteps ? formatItem("", group[0].renewal) : []),
             ]),
         ...formatRest(groups.slice(maxGroups).flat(), "more (--details)"),
     ];
@@ -179,7 +179,7 @@ function formatGate(
             group.map(({ who }) => who),
             limits.names,
         );
-        const how = group[0]?.how ?? "";
+        const how = group[0].how;
         return how === "" ? names : `${names}: ${how}`;
     });
     const omittedCount = groups.slice(limits.rows).flat().length;

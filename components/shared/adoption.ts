@@ -3,7 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
-import { digestValue } from "../../provider/shared/access/confirmation";
+import { digestValue } from "../../provider/shared/canonical-json";
 import { PortcullisError } from "../../provider/shared/errors";
 import { valueIfKnown } from "./arguments/plain-values";
 import { importChecks } from "./owners/check";

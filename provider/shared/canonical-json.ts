@@ -1,4 +1,5 @@
 /** Serialises JSON so that equal values produce identical text. CommonJS cannot load the library `canonicalize`. */
+import { createHash } from "node:crypto";
 
 /**
  * Returns JSON with sorted keys, no white space and no undefined properties. The format is that of RFC 8785, so other
@@ -7,6 +8,11 @@
 export function canonicalJson(value: unknown): string {
     const text = JSON.stringify(value) as string | undefined;
     return text === undefined ? "" : serialize(JSON.parse(text));
+}
+
+/** Returns the SHA-256 of the canonical JSON, in hex. */
+export function digestValue(value: unknown): string {
+    return createHash("sha256").update(canonicalJson(value)).digest("hex");
 }
 
 function serialize(value: unknown): string {

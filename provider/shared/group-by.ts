@@ -1,16 +1,16 @@
-/** Groups and sorts items by a key, which Node 20 cannot do by itself. */
+/** Groups, sorts and maps lists and records, as far as Node 20 cannot do that by itself. */
 
 /** Keeps the order in which the keys first appear. */
 export function groupBy<T, Key>(
     items: readonly T[],
     getKey: (item: T) => Key,
-): ReadonlyMap<Key, readonly T[]> {
-    const groups = new Map<Key, T[]>();
+): ReadonlyMap<Key, readonly [T, ...T[]]> {
+    const groups = new Map<Key, [T, ...T[]]>();
     for (const item of items) {
         const key = getKey(item);
-        const group = groups.get(key) ?? [];
-        group.push(item);
-        groups.set(key, group);
+        const group = groups.get(key);
+        if (group === undefined) groups.set(key, [item]);
+        else group.push(item);
     }
     return groups;
 }
@@ -25,4 +25,18 @@ export function sortBy<T>(items: readonly T[], getKey: (item: T) => readonly (st
 
 export function sortDistinct(texts: readonly string[]): string[] {
     return [...new Set(texts)].sort();
+}
+
+/** Splits a list into consecutive parts of at most `size` items. */
+export function splitIntoBatches<T>(items: readonly T[], size: number): T[][] {
+    return Array.from({ length: Math.ceil(items.length / size) }, (_, index) =>
+        items.slice(index * size, (index + 1) * size),
+    );
+}
+
+export function mapValues<T, U>(
+    record: Readonly<Record<string, T>>,
+    convert: (value: T, key: string) => U,
+): Record<string, U> {
+    return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value, key)]));
 }

@@ -105,10 +105,3 @@ export function expandPlaceholders(text: string, account: string): string {
     const variableForm = account.toUpperCase().replaceAll("-", "_");
     return text.replaceAll("${account}", account).replaceAll("${ACCOUNT}", variableForm);
 }
-
-export function mapValues<Value, Result>(
-    values: Readonly<Record<string, Value>>,
-    convert: (value: Value, key: string) => Result,
-): Record<string, Result> {
-    return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, convert(value, key)]));
-}

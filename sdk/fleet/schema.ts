@@ -5,10 +5,10 @@
 import { resolve } from "node:path";
 import { z } from "zod";
 import { PortcullisError } from "../../provider/shared/errors";
+import { mapValues } from "../../provider/shared/group-by";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
 import {
     expandPlaceholders,
-    mapValues,
     type Fleet,
     type FleetAccount,
     type FleetLiteral,

@@ -1,6 +1,7 @@
 /** Reads the secrets of all accounts in a fleet, so that a missing secret is reported before any account is run. */
 import { PortcullisError } from "../../provider/shared/errors";
-import { mapValues, type FleetAccount, type FleetStructure, type FleetValue } from "./fleet";
+import { mapValues } from "../../provider/shared/group-by";
+import type { FleetAccount, FleetStructure, FleetValue } from "./fleet";
 import { formatPath } from "./schema";
 import { readFileBytes } from "../../provider/shared/input/file-text";
 import { InputRefused, LIMITS } from "../../provider/shared/input/limits";

@@ -18,7 +18,7 @@ import {
 import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { ReviewRequest } from "../../../provider/shared/access/review";
-import { sortDistinct } from "../../../provider/shared/group-by";
+import { sortBy, sortDistinct } from "../../../provider/shared/group-by";
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
 import { summarizeMetadata } from "./saml-metadata";
@@ -62,7 +62,7 @@ export function describeGate(
     roles: readonly TrustingRole[],
     unknown: readonly string[] = [],
 ): Gate {
-    const sortedRoles = [...roles].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
+    const sortedRoles = sortBy(roles, (role) => [role.name]);
     const isOidc = "oidc" in provider;
     const documents = isOidc ? {} : (provider.documents ?? {});
     const hasOwnRole = roles.some(({ adopt = false }) => !adopt);

@@ -10,6 +10,7 @@ import { parseUrn } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { digestValues } from "../../../provider/shared/access/grant-values";
+import { mapValues } from "../../../provider/shared/group-by";
 import type { OtherDrift } from "../../shared/access/drift";
 import type { Setting } from "../../shared/access/gains";
 import { readList } from "../../shared/access/setting-values";
@@ -157,10 +158,7 @@ export function addDocuments(
     const complete = ({ policies, boundary }: (typeof roles)[number]): PolicyInputs => {
         const documents = found.then((list) => {
             const read = (arn: unknown): unknown => toDocumentInput(list[inputs.indexOf(arn)]);
-            const managed = Object.entries(policies.managed).map(
-                ([label, arn]) => [label, read(arn)] as const,
-            );
-            return { managed: Object.fromEntries(managed), boundary: read(boundary) };
+            return { managed: mapValues(policies.managed, read), boundary: read(boundary) };
         });
         // Avoid an unhandled rejection: the check reports the failure.
         documents.catch(() => undefined);

@@ -20,29 +20,14 @@ export function listExpiries(name: string, metadata: string, formerMetadata: str
         at: notAfter,
         renewal,
     });
-    return [
-        ...certificates.map((certificate) => ({
-            ...toExpiry(
-                certificate,
-                `Add a new certificate at the identity provider, and deploy its new metadata with the old in ${nameArgument("saml.formerMetadata")} before it signs with the new key.`,
-            ),
-            afterExpiry: EXPIRED_SAML_STEP,
-        })),
-        ...formerCertificates.map((certificate) =>
-            toExpiry(
-                certificate,
-                `Switch the identity provider to its new key, then remove ${nameArgument("saml.formerMetadata")} and deploy.`,
-            ),
-        ),
-        ...(validUntil === undefined
-            ? []
-            : [
-                  {
-                      what: `the SAML metadata of "${name}"`,
-                      mentions: name,
-                      at: validUntil,
-                      renewal: "Download the metadata again from the identity provider, and deploy it.",
-                  },
-              ]),
+    const former = nameArgument("saml.formerMetadata");
+    const addStep = `Add a new certificate at the identity provider, and deploy its new metadata with the old in ${former} before it signs with the new key.`;
+    const removeStep = `Switch the identity provider to its new key, then remove ${former} and deploy.`;
+    const expiries = [
+        ...certificates.map((each) => ({ ...toExpiry(each, addStep), afterExpiry: EXPIRED_SAML_STEP })),
+        ...formerCertificates.map((each) => toExpiry(each, removeStep)),
     ];
+    if (validUntil === undefined) return expiries;
+    const renewal = "Download the metadata again from the identity provider, and deploy it.";
+    return [...expiries, { what: `the SAML metadata of "${name}"`, mentions: name, at: validUntil, renewal }];
 }

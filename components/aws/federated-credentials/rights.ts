@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { hasUnknown } from "../../../provider/engine/inputs";
-import { digestValue } from "../../../provider/shared/access/confirmation";
 import {
     isHidden,
+    listEntryRoles,
     mapEntries,
     readCondition,
     type Entry,
@@ -21,6 +21,8 @@ import {
     type Role,
 } from "../../../provider/shared/access/rights";
 import { applyTotalDenial } from "../../../provider/shared/access/statements/difference";
+import { digestValue } from "../../../provider/shared/canonical-json";
+import { mapValues } from "../../../provider/shared/group-by";
 import { tryParseJson } from "../../../provider/shared/json";
 import { memoizeWeak } from "../../../provider/shared/memo";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
@@ -111,12 +113,7 @@ export function orDeployedPolicies(
         return chosen as T;
     };
     const map = <T>(byLabel: Readonly<Record<string, T>>, output: string, end: string): Record<string, T> =>
-        Object.fromEntries(
-            Object.entries(byLabel).map(([label, input]) => [
-                label,
-                orDeployed(input, output, `${role}-${label}${end}`),
-            ]),
-        );
+        mapValues(byLabel, (input, label) => orDeployed(input, output, `${role}-${label}${end}`));
     return {
         ...policies,
         managed: map(policies.managed, "policyArn", ""),
@@ -139,10 +136,8 @@ export function describeRights(policies: unknown, adoptedBoundary?: unknown): Ri
     });
     return toRights([
         ...list(managed).flatMap(([label, arn]) => {
-            const [document, name] = [
-                toObject(managedDocuments)[label],
-                typeof arn === "string" ? arn : undefined,
-            ];
+            const document = toObject(managedDocuments)[label];
+            const name = typeof arn === "string" ? arn : undefined;
             if (hasUnknown(document ?? arn)) return toUnknown("managedPolicies", label, name);
             if (document !== undefined) return describeDocument(document);
             return { right: { name: String(arn) }, isDenial: DENYING_POLICY.test(String(arn)) };
@@ -192,7 +187,7 @@ function describeBoundary(arn: unknown, document: unknown, path: string): readon
 
 /** Returns whether a role has the policy by its ARN, and so without its statements. */
 export function hasPolicyByArn(gates: readonly Gate[], arn: string): boolean {
-    return [...new Set(gates.flatMap(({ entries }) => entries.flatMap(({ role }) => role ?? [])))]
+    return listEntryRoles(gates.flatMap(({ entries }) => entries))
         .flatMap(({ rights = [], otherRights = [], limits = [] }) => [...rights, ...otherRights, ...limits])
         .some((right) => "name" in right && [arn, nameBoundary(arn)].includes(right.name));
 }
@@ -282,10 +277,8 @@ export function readInlinePolicies(
 /** Records of releases up to 0.6.0 have only a digest of each condition. The deployed policies have the rest. */
 function spellOutProvisos(gates: readonly Gate[], children: readonly DeployedChild[]): Gate[] {
     const isDigest = (right: Right): boolean => isStatement(right) && hasOnlyDigest(right);
-    const roles = new Set(gates.flatMap(({ entries }) => entries.flatMap(({ role }) => role ?? [])));
-    const outdated = [...roles].filter(({ rights = [], limits = [] }) =>
-        [...rights, ...limits].some(isDigest),
-    );
+    const roles = listEntryRoles(gates.flatMap(({ entries }) => entries));
+    const outdated = roles.filter(({ rights = [], limits = [] }) => [...rights, ...limits].some(isDigest));
     const provisos = new Map(
         (outdated.length === 0 ? [] : children)
             .filter(({ outputs, secretNames = [] }) => outputs.policy && !secretNames.includes("policy"))
@@ -298,18 +291,13 @@ function spellOutProvisos(gates: readonly Gate[], children: readonly DeployedChi
         isStatement(right) && right.proviso
             ? { ...right, proviso: provisos.get(right.proviso.digest) ?? right.proviso }
             : right;
-    const spelt = new Map(
-        outdated.map((role) => [
-            role,
-            {
-                ...role,
-                rights: role.rights && normalizeRights(role.rights.map(spellOut)),
-                limits: role.limits && normalizeRights(role.limits.map(spellOut)),
-            },
-        ]),
-    );
+    const spellOutRole = memoizeWeak((role: Role): Role => ({
+        ...role,
+        rights: role.rights && normalizeRights(role.rights.map(spellOut)),
+        limits: role.limits && normalizeRights(role.limits.map(spellOut)),
+    }));
     return mapEntries(gates, (entry) =>
-        entry.role && spelt.has(entry.role) ? { ...entry, role: spelt.get(entry.role) } : entry,
+        entry.role && outdated.includes(entry.role) ? { ...entry, role: spellOutRole(entry.role) } : entry,
     );
 }
 

@@ -1,4 +1,5 @@
 /** Reads the arguments that decide whom the roles trust, any part of which may be unknown. */
+import { mapValues } from "../../../provider/shared/group-by";
 import { isObject } from "../../shared/arguments/type-guards";
 import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
@@ -21,9 +22,7 @@ export function selectTrust({ saml, oidc, roles }: FederatedCredentialsArgs): Pa
     return {
         saml: saml && pick(saml, ["name", "existingArn", "signInRegions", "encryptedAssertions"]),
         oidc: oidc && pick(oidc, ["issuer", "clientIds"]),
-        roles: Object.fromEntries(
-            Object.entries(roles).map(([name, role]) => [name, selectConditions(role)]),
-        ),
+        roles: mapValues(roles, selectConditions),
     };
 }
 

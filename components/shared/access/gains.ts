@@ -73,10 +73,10 @@ export const CA_BUNDLE = {
 export function createChildReader(children: readonly DeployedChild[]): ReadChild {
     const bySuffix = groupBy(children, ({ suffix }) => suffix);
     return (suffix, path, convert = (part) => part) => {
-        const [output, named] = [path.replace(/\..*/, ""), bySuffix.get(suffix) ?? []];
+        const [output, named] = [path.replace(/\..*/, ""), bySuffix.get(suffix)];
+        if (named === undefined) return undefined;
         // Children of different types can have the same name.
         const child = named.find(({ outputs }) => output in outputs) ?? named[0];
-        if (child === undefined) return undefined;
         const part = readField(child.outputs, path);
         const isSecret = (child.secretPaths ?? child.secretNames)?.some(
             (secret) => `${path}.`.startsWith(`${secret}.`) || secret.startsWith(`${path}.`),

@@ -1,8 +1,7 @@
 /** Converts an argument, or a deployed child's output, to a value that can be compared. */
 import { type ParsedCertificate, parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
-import { digestValue } from "../../../provider/shared/access/confirmation";
 import type { SettingValue } from "../../../provider/shared/access/settings";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { canonicalJson, digestValue } from "../../../provider/shared/canonical-json";
 import { formatWholeSeconds, tryParseDuration } from "../../../provider/shared/duration";
 import { isObject } from "../arguments/type-guards";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";

@@ -9,6 +9,7 @@ import { parseUrn } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { fromEngine } from "../../../provider/engine/unknown-sentinels";
+import { AWS_POLICY } from "../../../provider/shared/arn";
 import { valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import { findDependencies } from "../output-dependencies";
@@ -23,7 +24,6 @@ const POLICY_TYPES = new Map([
         { arn: "policyArn", name: "managedPolicyName", document: "policyDocument" },
     ],
 ]);
-const AWS_POLICY = /^arn:[\w-]+:iam::aws:policy\//;
 const POLL = { attempts: 40, delayMs: 250 };
 
 /** A managed policy that the stack declares, or reads with `get`. */

@@ -1,7 +1,7 @@
 /** Pairs what Vault verifies tokens with, and how long its own last, with the auth method at the same mount. */
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { digestValue } from "../../../provider/shared/access/confirmation";
 import { listValues, readCondition } from "../../../provider/shared/access/gate";
+import { digestValue } from "../../../provider/shared/canonical-json";
 import { CA_BUNDLE, type ReadChild, type Setting } from "../../shared/access/gains";
 import { listNonSecret } from "../../shared/access/secret-entries";
 import { readAuthorities, readLifetime, readText, type ReadValue } from "../../shared/access/setting-values";

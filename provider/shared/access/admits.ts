@@ -1,7 +1,16 @@
 /** Answers whether a gate admits a given caller. */
+import { mapValues } from "../group-by";
 import { isRange, parseRange, rangesOverlap } from "../ranges";
-import { conditionsOverlap, createCoverageCheck, toCondition } from "./coverage";
-import { isFullyKnown, listValidEntries, type Condition, type Entry, type Gate } from "./gate";
+import { createCoverageCheck, toCondition } from "./coverage";
+import {
+    isFullyKnown,
+    listValidEntries,
+    readExactValue,
+    type Condition,
+    type Entry,
+    type Gate,
+} from "./gate";
+import { matchesAny } from "./patterns";
 import { formatRight } from "./statements/text";
 
 /** What a caller presents, by attribute: `{ address: "10.0.4.7" }`, or `{ subject: "ada", role: "admin" }`. */
@@ -19,9 +28,7 @@ const NETWORK_ATTRIBUTES = ["address", "securityGroup"];
  * is not known.
  */
 export function admitsCaller(gate: Gate, caller: Caller, now: Date): boolean | undefined {
-    const target = Object.fromEntries(
-        Object.entries(caller).map(([name, value]) => [name, toCondition(name, value)]),
-    );
+    const target = mapValues(caller, (value, name) => toCondition(name, value));
     const candidates = listValidEntries(gate, now).flatMap((entry) => {
         const conditions = listConditions(entry, caller.address);
         if (conditions === undefined) return [];
@@ -46,9 +53,9 @@ export function admitsCaller(gate: Gate, caller: Caller, now: Date): boolean | u
 function listConditions(entry: Entry, address: string | undefined): [string, Condition][] | undefined {
     const conditions = new Map(Object.entries(entry.conditions));
     for (const name of NETWORK_ATTRIBUTES)
-        if (readValue(conditions.get(name)) === "") conditions.delete(name);
+        if (readExactValue(conditions.get(name)) === "") conditions.delete(name);
     if (address === undefined || !isRange(address)) return [...conditions];
-    const exclusions = readValue(conditions.get("excludedAddresses"))?.split(" ") ?? [];
+    const exclusions = readExactValue(conditions.get("excludedAddresses"))?.split(" ") ?? [];
     if (exclusions.some((exclusion) => mayExclude(exclusion, address))) return undefined;
     const allowed = conditions.get("address");
     const isAllowed =
@@ -69,9 +76,5 @@ function mayExclude(exclusion: string, address: string): boolean {
 function matchesPattern(pattern: string, address: string): boolean | undefined {
     const { first, last } = parseRange(address);
     if (first !== last) return undefined;
-    return conditionsOverlap({ text: { like: pattern } }, { text: { equals: address.replace(/\/.*/, "") } });
-}
-
-function readValue(condition: Condition | undefined): string | undefined {
-    return condition !== undefined && "equals" in condition ? condition.equals : undefined;
+    return matchesAny([pattern], address.replace(/\/.*/, ""));
 }

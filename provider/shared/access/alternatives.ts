@@ -98,18 +98,15 @@ export function mergeAlternatives(entries: readonly Entry[]): Entry[] {
             const texts = how.map(([text]) => (text === words ? null : text));
             return canonicalJson([entry, texts, others, own === undefined, roles.indexOf(role)]);
         };
-        return [...groupBy(all, identify).values()].flatMap((same) => {
+        return [...groupBy(all, identify).values()].map((same) => {
             const alternatives = same.flatMap(({ conditions }) => listAlternatives(conditions[attribute]));
-            return same
-                .slice(0, 1)
-                .map((first) =>
-                    alternatives.length > 1 ? restrictEntry(first, attribute, alternatives) : first,
-                );
+            return alternatives.length > 1 ? restrictEntry(same[0], attribute, alternatives) : same[0];
         });
     };
-    return [...groupBy(entries, ({ who, groups }) => JSON.stringify([who, groups])).values()].flatMap((own) =>
-        own.length === 1
-            ? own
-            : [...new Set(own.flatMap(({ conditions }) => Object.keys(conditions)))].reduce(merge, own),
+    return [...groupBy(entries, ({ who, groups }) => JSON.stringify([who, groups])).values()].flatMap(
+        (own: readonly Entry[]) =>
+            own.length === 1
+                ? own
+                : [...new Set(own.flatMap(({ conditions }) => Object.keys(conditions)))].reduce(merge, own),
     );
 }

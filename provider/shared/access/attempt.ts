@@ -6,7 +6,7 @@ import { z } from "zod";
 import { tryParseJson } from "../json";
 import { excludeEqual } from "./compare";
 import { lastDeployerSchema } from "./deployer";
-import type { Gate } from "./gate";
+import { listEntries, type Gate } from "./gate";
 import { storedGateSchema } from "./stored/gates";
 
 export const UNFINISHED_WARNING =
@@ -78,7 +78,7 @@ export function mergeGates(gates: readonly Gate[], others: readonly Gate[]): Gat
     return [
         ...gates.map((gate) => ({
             ...gate,
-            entries: [...gate.entries, ...excludeEqual(listEntries(others, gate), gate.entries)],
+            entries: [...gate.entries, ...excludeEqual(listEntries(others, gate.id), gate.entries)],
         })),
         ...others.filter(({ id }) => !gates.some((gate) => gate.id === id)),
     ];
@@ -87,10 +87,6 @@ export function mergeGates(gates: readonly Gate[], others: readonly Gate[]): Gat
 /** Returns the gates with only the entries that `others` lacks, and leaves out those that have none. */
 export function subtractGates(gates: readonly Gate[], others: readonly Gate[]): Gate[] {
     return gates
-        .map((gate) => ({ ...gate, entries: [...excludeEqual(gate.entries, listEntries(others, gate))] }))
+        .map((gate) => ({ ...gate, entries: [...excludeEqual(gate.entries, listEntries(others, gate.id))] }))
         .filter(({ entries }) => entries.length > 0);
-}
-
-function listEntries(gates: readonly Gate[], { id }: Gate): Gate["entries"] {
-    return gates.find((gate) => gate.id === id)?.entries ?? [];
 }

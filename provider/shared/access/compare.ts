@@ -3,7 +3,7 @@ import { subtractEntries } from "./alternatives";
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
 import { createCoverageCheck, hasAlternatives, listOverlapping, splitEntries } from "./coverage";
-import { isHidden, listValidEntries, type Entry, type Gate } from "./gate";
+import { isHidden, listEntries, listValidEntries, type Entry, type Gate } from "./gate";
 import {
     findGainedRights,
     findLiftedPolicies,
@@ -89,31 +89,19 @@ export function compareGates(
  * replacement counts, because it may fail. If this returns false, `compareGates` finds no loss.
  */
 export function takesAway(deployed: readonly Gate[], planned: readonly Gate[]): boolean {
-    const listWays = (gates: readonly Gate[]) =>
-        gates.flatMap(({ id, entries }) =>
-            entries.map((entry) => ({
-                key: canonicalJson([id, entry.who, entry.notBefore ?? "", entry.notAfter ?? ""]),
-                entry,
-            })),
-        );
-    const kept = new Map(
-        [...groupBy(listWays(planned), ({ key }) => key)].map(([key, ways]) => [
-            key,
-            ways.map(({ entry }) => entry),
-        ]),
-    );
+    const identify = ({ who, notBefore = "", notAfter = "" }: Entry) =>
+        canonicalJson([who, notBefore, notAfter]);
     const includes = (next: Role | undefined, role: Role | undefined): boolean =>
         identifyRole(next) === identifyRole(role) ||
         (identifyRole({ limits: next?.limits }) === identifyRole({ limits: role?.limits }) &&
             subtractRights(role?.rights, next?.rights).length === 0);
-    return listWays(deployed).some(({ key, entry }) => {
-        const successors = listOverlapping(kept.get(key) ?? [], entry.conditions);
-        return (
-            subtractEntries(
-                entry,
-                successors.filter(({ role }) => includes(role, entry.role)),
-            ).length > 0
-        );
+    return deployed.some(({ id, entries }) => {
+        const kept = groupBy(listEntries(planned, id), identify);
+        return entries.some((entry) => {
+            const successors = listOverlapping(kept.get(identify(entry)) ?? [], entry.conditions);
+            const equals = successors.filter(({ role }) => includes(role, entry.role));
+            return subtractEntries(entry, equals).length > 0;
+        });
     });
 }
 

@@ -1,7 +1,6 @@
 /** Decides whether a lock-out is meant: `allowLockout` confirms its losses, and no others. */
-import { createHash } from "node:crypto";
 import { sortDistinct } from "../group-by";
-import { canonicalJson } from "../canonical-json";
+import { canonicalJson, digestValue } from "../canonical-json";
 import type { GateChange } from "./compare";
 import { conditionsOverlap } from "./coverage";
 import { listValues, type Entry } from "./gate";
@@ -61,8 +60,4 @@ function digestLosses(change: GateChange | Removal, secretRevision: number): str
     );
     const losses = [lost, narrowed, remainders].map((entries) => entries.map(identify).sort());
     return digestValue([gate.id, losses]).slice(0, PART_LENGTH);
-}
-
-export function digestValue(value: unknown): string {
-    return createHash("sha256").update(canonicalJson(value)).digest("hex");
 }

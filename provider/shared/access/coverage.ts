@@ -2,10 +2,13 @@
 import { identifyAlternative, restrictEntry } from "./alternatives";
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
+import { memoize, memoizeWeak } from "../memo";
 import { containsRange, coversRange, isRange, parseRange, rangesOverlap } from "../ranges";
 import {
     listAlternatives,
+    listEntries,
     listExceptions,
+    readExactValue,
     type Alternative,
     type Condition,
     type Entry,
@@ -27,14 +30,11 @@ export function createCoverageCheck(entries: readonly Entry[]): (target: Conditi
         const overlapping = listOverlapping(entries, target);
         const parts = splitEntry({ who: "", how: [], conditions: target }, overlapping);
         const results = parts.map(({ conditions }): Coverage => {
-            const candidates = overlapping.filter((each) => conditionsOverlap(each.conditions, conditions));
+            const candidates = overlapping
+                .map((each) => each.conditions)
+                .filter((each) => conditionsOverlap(each, conditions));
             if (candidates.length === 0) return "none";
-            return coversTarget(
-                candidates.map((each) => each.conditions),
-                conditions,
-            )
-                ? "all"
-                : "some";
+            return coversTarget(candidates, conditions) ? "all" : "some";
         });
         return results.reduce((result, next) => (result === next ? result : "some"));
     };
@@ -54,7 +54,7 @@ export function splitEntries(entries: readonly Entry[], others: readonly Entry[]
 export function splitGates(gates: readonly Gate[], others: readonly Gate[]): Gate[] {
     return gates.map((gate) => ({
         ...gate,
-        entries: splitEntries(gate.entries, others.find(({ id }) => id === gate.id)?.entries ?? []),
+        entries: splitEntries(gate.entries, listEntries(others, gate.id)),
     }));
 }
 
@@ -97,27 +97,18 @@ function createRelationTest(condition: Condition): (alternative: Alternative) =>
 }
 
 /** For each attribute, the positions of a list's entries by the one value that they demand, if any. */
-const indexes = new WeakMap<
-    readonly Entry[],
-    Map<string, ReadonlyMap<string | undefined, readonly number[]>>
->();
+const indexEntries = memoizeWeak((entries: readonly Entry[]) =>
+    memoize((attribute) =>
+        groupBy([...entries.keys()], (position) => readExactValue(entries[position]?.conditions[attribute])),
+    ),
+);
 
 /** Lists the entries that admit some caller who meets the conditions. The list is indexed, so it must not change. */
 export function listOverlapping(entries: readonly Entry[], target: Conditions): Entry[] {
-    const byAttribute =
-        indexes.get(entries) ?? new Map<string, ReadonlyMap<string | undefined, readonly number[]>>();
-    indexes.set(entries, byAttribute);
-    const readValue = (condition: Condition | undefined) =>
-        condition && "equals" in condition ? condition.equals : undefined;
     const [fewest] = Object.entries(target)
         .flatMap(([attribute, condition]) => {
             if (!("equals" in condition)) return [];
-            const index =
-                byAttribute.get(attribute) ??
-                groupBy([...entries.keys()], (position) =>
-                    readValue(entries[position]?.conditions[attribute]),
-                );
-            byAttribute.set(attribute, index);
+            const index = indexEntries(entries)(attribute);
             return [[index.get(condition.equals) ?? [], index.get(undefined) ?? []] as const];
         })
         .sort(([a, b], [c, d]) => a.length + b.length - c.length - d.length);

@@ -1,6 +1,8 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
+import { AWS_POLICY } from "../arn";
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
+import { memoizeWeak } from "../memo";
 import { createCoverageCheck, listOverlapping } from "./coverage";
 import { isHidden, readCondition, type Entry } from "./gate";
 import {
@@ -97,7 +99,6 @@ export function findRoleChanges({
         }),
         ...[...groupBy(gained.filter(hasRights), nameRole).values()].flatMap((entries) => {
             const first = entries.find((entry) => !isHidden(entry)) ?? entries[0];
-            if (first === undefined) return [];
             const last = findLast(first);
             const details = last ? listRoleGains(last, first) : describeNewRole(first, gone.get(first.who));
             return entries.flatMap((entry) => toChange(entry, last ?? entry, "+", details) ?? []);
@@ -203,17 +204,14 @@ type RoleChange = Readonly<
     Record<"lostRights" | "lostPolicies" | "addedLimits" | "gainedRights" | "liftedLimits", readonly string[]>
 >;
 
-const AWS_POLICY = /arn:[\w-]+:iam::aws:policy\//;
 const NO_ROLE: Role = {};
-const changes = new WeakMap<Role, WeakMap<Role, RoleChange>>();
+const compareWith = memoizeWeak((before: Role) =>
+    memoizeWeak((after: Role) => describeChange(before, after)),
+);
 
 /** Compares two roles once, however many entries have them. */
 export function compareRoles(before = NO_ROLE, after = NO_ROLE): RoleChange {
-    const known = changes.get(before) ?? new WeakMap<Role, RoleChange>();
-    changes.set(before, known);
-    const change = known.get(after) ?? describeChange(before, after);
-    known.set(after, change);
-    return change;
+    return compareWith(before)(after);
 }
 
 /** Some rights or limits, and those of them that may be printed. Without that list, nothing is secret. */

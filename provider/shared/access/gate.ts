@@ -1,6 +1,6 @@
 /** Describes who gets in at a gate, such as an AWS account or Vault's API, as plain data (docs/adr/0043). */
 import { z } from "zod";
-import { roleSchema } from "./rights";
+import { roleSchema, type Role } from "./rights";
 
 const alternativeSchema = z.union([
     /** Exactly this value. */
@@ -127,6 +127,16 @@ export function formatHow(entry: Pick<Entry, "who" | "how">): string {
     return listWords(entry).join(", ");
 }
 
+/** Lists the entries of the gate with this id. */
+export function listEntries(gates: readonly Gate[], id: string): readonly Entry[] {
+    return gates.find((gate) => gate.id === id)?.entries ?? [];
+}
+
+/** Lists each of the entries' roles once. */
+export function listEntryRoles(entries: readonly Entry[]): Role[] {
+    return [...new Set(entries.flatMap(({ role }) => role ?? []))];
+}
+
 /** Returns the entries whose credentials are valid at the given time. */
 export function listValidEntries(gate: Gate | undefined, now: Date): readonly Entry[] {
     const time = now.getTime();
@@ -143,15 +153,9 @@ export function isFullyKnown(gate: Gate | undefined): boolean {
 
 /** Lists the arguments that decide who gets in or what they get, and whose values are not known. */
 export function listUnknown({ entries, unknown = [] }: Gate): readonly string[] {
-    const rights = [...new Set(entries.map(({ role }) => role))].flatMap((role) =>
-        [role?.rights ?? [], role?.limits ?? []].flat(),
-    );
-    return [
-        ...new Set([
-            ...unknown,
-            ...rights.flatMap((right) => ("name" in right ? (right.unknown ?? []) : [])),
-        ]),
-    ];
+    const rights = listEntryRoles(entries).flatMap(({ rights = [], limits = [] }) => [...rights, ...limits]);
+    const ofRights = rights.flatMap((right) => ("name" in right ? (right.unknown ?? []) : []));
+    return [...new Set([...unknown, ...ofRights])];
 }
 
 /** Returns the gates with each entry replaced. */
@@ -172,6 +176,11 @@ export function listValues(condition: Condition | undefined): string[] {
 /** Returns the value, pattern or range of a condition. Several are joined for print. */
 export function readCondition(condition: Condition | undefined): string | undefined {
     return condition && listValues(condition).join(" or ");
+}
+
+/** Returns the one value that a condition demands, unless it is a pattern, a range or a list. */
+export function readExactValue(condition: Condition | undefined): string | undefined {
+    return condition && "equals" in condition ? condition.equals : undefined;
 }
 
 /** Lists the patterns that a value must not match. */

@@ -1,5 +1,6 @@
 /** Builds the error for a change that is refused because it would lock callers out of a gate. */
 import { PortcullisError } from "../errors";
+import { groupBy } from "../group-by";
 import { joinNames } from "../text/join-names";
 import { toShortLine } from "../text/one-line";
 import { suggestName } from "../text/suggest-name";
@@ -65,14 +66,8 @@ export function undecidedError(
     });
 }
 
-export function lockoutError({
-    lockouts,
-    unmatched,
-    removals,
-    changes,
-    token,
-    outcome,
-}: RefusedAccess): PortcullisError {
+export function lockoutError(refused: RefusedAccess): PortcullisError {
+    const { lockouts, unmatched, removals, changes, token, outcome } = refused;
     const entries = changes.flatMap(({ after }) => after);
     const problem = [
         ...lockouts.flatMap((lockout) => {
@@ -88,18 +83,7 @@ export function lockoutError({
             ];
         }),
         ...formatRefusedRemovals(removals, outcome),
-        ...(unmatched.length === 0
-            ? []
-            : [
-                  ...wrapText(
-                      `${nameArgument("protect")} lists ${formatItems(unmatched)}, which would have no access.`,
-                      LINE_WIDTH,
-                  ),
-                  ...formatField(
-                      "Access would go to:",
-                      entries.length === 0 ? ["nobody"] : formatEntries(entries),
-                  ),
-              ]),
+        ...formatUnmatched(unmatched, entries),
     ];
     // What an adoption removes, or a mistaken subject, is also the cause of the lock-outs.
     const hasCause = removals.some(({ kind = "adoption" }) => kind === "adoption" || kind === "subject");
@@ -126,6 +110,13 @@ export function lockoutError({
     return new PortcullisError({ code: "Lockout", problem: problem.join("\n"), remedy: remedy.join("\n") });
 }
 
+function formatUnmatched(items: readonly string[], entries: readonly Entry[]): readonly string[] {
+    if (items.length === 0) return [];
+    const problem = `${nameArgument("protect")} lists ${formatItems(items)}, which would have no access.`;
+    const admitted = entries.length === 0 ? ["nobody"] : formatEntries(entries);
+    return [...wrapText(problem, LINE_WIDTH), ...formatField("Access would go to:", admitted)];
+}
+
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
 function chooseFix({ change: { gate, lost, after }, deployers, isTotal, fix }: Lockout): string {
     const coverage = createCoverageCheck(after);
@@ -136,10 +127,9 @@ function chooseFix({ change: { gate, lost, after }, deployers, isTotal, fix }: L
 
 /** Formats one line for each way in, with everyone who has it. */
 function formatEntries(entries: readonly Entry[]): readonly string[] {
-    const lines = [...new Set(entries.map((entry) => toRow(entry).how))].map((how) => {
-        const names = formatNames(entries.filter((entry) => toRow(entry).how === how));
-        return `${names} ${toShortLine(how)}`.trim();
-    });
+    const lines = [...groupBy(entries, (entry) => toRow(entry).how)].map(([how, same]) =>
+        `${formatNames(same)} ${toShortLine(how)}`.trim(),
+    );
     const omittedCount = lines.length - MAX_ENTRIES;
     return [...lines.slice(0, MAX_ENTRIES), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
 }

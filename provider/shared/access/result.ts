@@ -1,4 +1,5 @@
 /** Describes what a change does at a gate, as data, and formats it as the table of who gains and loses access. */
+import { groupBy } from "../group-by";
 import { foldNames, joinNames } from "../text/join-names";
 import { sanitizeLine, toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
@@ -77,14 +78,10 @@ const MAX_WHOLE_NAMES = 5;
  * so that GitHub colours all of a wrapped row.
  */
 export function formatDiff(rows: readonly Record<"sign" | "who" | "how", string>[]): readonly string[] {
-    const merged = new Map<string, { sign: string; how: string; names: Set<string> }>();
-    for (const { sign, who, how } of rows) {
-        const row = merged.get(sign + how) ?? { sign, how: sanitizeLine(how), names: new Set() };
-        row.names.add(toShortLine(who));
-        merged.set(sign + how, row);
-    }
-    return [...merged.values()].flatMap(({ sign, how, names }) => {
-        const list = names.size > MAX_WHOLE_NAMES ? foldNames([...names], /[-:/]/g) : [...names];
+    return [...groupBy(rows, ({ sign, how }) => sign + how).values()].flatMap((same) => {
+        const [sign, how] = [same[0].sign, sanitizeLine(same[0].how)];
+        const names = [...new Set(same.map(({ who }) => toShortLine(who)))];
+        const list = names.length > MAX_WHOLE_NAMES ? foldNames(names, /[-:/]/g) : names;
         const text = list.join(", ") + (how === "" ? "" : `: ${how}`);
         return wrapText(text, LINE_WIDTH - 4).map(
             (line, index) => `${sign} ${index === 0 ? "" : "  "}${line}`,

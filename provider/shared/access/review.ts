@@ -93,12 +93,13 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
     ].filter(({ items }) => items.length > 0);
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
+    const isConfirmed = decisions.some((decision) => decision.isConfirmed);
     const isTokenUnused =
         change.isPartial !== true &&
         confirmed.length === 0 &&
         allowLockout !== undefined &&
         planned.every(isFullyKnown) &&
-        !decisions.some(({ isConfirmed }) => isConfirmed);
+        !isConfirmed;
     const tables = changes.map((gateChange) => {
         const uncertain = unsettled.find(({ id }) => id === gateChange.gate.id);
         const result = describeGateChange(gateChange, listValidEntries(uncertain, now));
@@ -110,26 +111,17 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
         ...formatConfirmedRemovals(confirmed),
         ...(isTokenUnused ? [{ text: describeUnusedToken() }] : []),
     ];
-    return {
-        changes,
-        results: [...tables, { warnings }],
-        refusal:
-            lockouts.length + unmatched.length + unconfirmed.length === 0
-                ? refuseUndecided(change, decisions)
-                : lockoutError({
-                      lockouts,
-                      unmatched,
-                      removals: unconfirmed,
-                      changes,
-                      token: computeLockoutToken(
-                          [...toConfirm, ...removals],
-                          secretRevision,
-                          change.isPartial ? allowLockout : "",
-                      ),
-                      outcome: change.outcome ?? "Nothing was changed",
-                  }),
-        isConfirmed: decisions.some(({ isConfirmed }) => isConfirmed),
-    };
+    const review = { changes, results: [...tables, { warnings }], isConfirmed };
+    if (lockouts.length + unmatched.length + unconfirmed.length === 0)
+        return { ...review, refusal: refuseUndecided(change, decisions) };
+    const { isPartial, outcome = "Nothing was changed" } = change;
+    const token = computeLockoutToken(
+        [...toConfirm, ...removals],
+        secretRevision,
+        isPartial ? allowLockout : "",
+    );
+    const refusal = lockoutError({ lockouts, unmatched, removals: unconfirmed, changes, token, outcome });
+    return { ...review, refusal };
 }
 
 /** A value that is unknown in an update stays so, and then must not decide whether somebody is locked out. */

@@ -1,9 +1,9 @@
 /** Describes what callers may do once they are in, and compares it. Nothing here evaluates a policy. */
-import { createHash } from "node:crypto";
 import { z } from "zod";
-import { canonicalJson } from "../canonical-json";
+import { canonicalJson, digestValue } from "../canonical-json";
 import { groupBy, sortBy, sortDistinct } from "../group-by";
 import { normalizeLists } from "../iam-policy";
+import { memoizeWeak } from "../memo";
 import { parseClauses, valuesSchema, type Clause } from "./statements/conditions";
 
 /** A statement of an IAM policy: each of the actions on each of the resources. */
@@ -62,8 +62,8 @@ export function normalizeRights(rights: readonly Right[]): Right[] {
         }));
         return [...groupBy(merged, ({ resources }) => canonicalJson(resources)).values()].map((same) => ({
             actions: sortDistinct(same.flatMap(({ actions }) => actions)),
-            resources: same[0]?.resources ?? [],
-            ...(group[0]?.proviso && { proviso: group[0].proviso }),
+            resources: same[0].resources,
+            ...(group[0].proviso && { proviso: group[0].proviso }),
         }));
     });
     return sortBy<Right>([...named.values(), ...statements], (right) =>
@@ -148,38 +148,28 @@ export interface Proviso {
 }
 
 const NO_PARTS = {};
-const provisos = new WeakMap<object, Proviso>();
 
 export function readProviso({ proviso }: Statement): Proviso {
-    const parts: Readonly<Record<string, unknown>> = proviso?.parts ?? NO_PARTS;
-    const known = provisos.get(parts);
-    if (known !== undefined) return known;
+    return parseParts(proviso?.parts ?? NO_PARTS);
+}
+
+const parseParts = memoizeWeak((parts: Readonly<Record<string, unknown>>): Proviso => {
     const { Condition, NotAction = [], NotResource = [], ...unread } = parts;
     const clauses = parseClauses(Condition);
     const [actions, resources] = [NotAction, NotResource].map((list) => valuesSchema.safeParse(list).data);
-    const read =
-        clauses && actions && resources
-            ? { clauses, excluded: { actions, resources }, unread }
-            : { clauses: [], excluded: { actions: [], resources: [] }, unread: parts };
-    provisos.set(parts, read);
-    return read;
-}
-
-const digests = new WeakMap<Role, string>();
+    return clauses && actions && resources
+        ? { clauses, excluded: { actions, resources }, unread }
+        : { clauses: [], excluded: { actions: [], resources: [] }, unread: parts };
+});
 
 /** Returns a text that is equal for roles with the same rights and limits. */
 export function identifyRole(role: Role | undefined): string {
-    if (!role?.rights?.length && !role?.limits?.length) return "";
-    const digest =
-        digests.get(role) ??
-        createHash("sha256")
-            .update(
-                String([role.rights, role.limits].map((list = []) => canonicalJson(list.map(identifyRight)))),
-            )
-            .digest("base64");
-    digests.set(role, digest);
-    return digest;
+    return role?.rights?.length || role?.limits?.length ? digestRole(role) : "";
 }
+
+const digestRole = memoizeWeak(({ rights = [], limits = [] }: Role) =>
+    digestValue([rights.map(identifyRight), limits.map(identifyRight)]),
+);
 
 export function isAboutEverything({ actions, resources, proviso }: Statement, everyAction = ["*"]): boolean {
     return (

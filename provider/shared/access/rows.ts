@@ -103,12 +103,9 @@ function mergePolicies(described: readonly DescribedEntry[]): readonly Described
     return [...groups.values()].flatMap((same) => {
         const policies = sortDistinct(same.flatMap(({ entry }) => listValues(entry.conditions.policy)));
         if (policies.length < 2) return same;
-        return same.slice(0, 1).map(({ entry, details }) => ({
-            entry,
-            details: details.map((text) =>
-                text === findPhrase(entry) ? `with the policies ${joinNames(policies)}` : text,
-            ),
-        }));
+        const [{ entry, details }] = same;
+        const merged = `with the policies ${joinNames(policies)}`;
+        return { entry, details: details.map((text) => (text === findPhrase(entry) ? merged : text)) };
     });
 }
 
@@ -202,20 +199,13 @@ function describeEntry(
         !hasSameRights &&
         counterpart?.role?.rights?.length === 0 &&
         listDifferences(entry, counterpart).length === 0;
-    return [
-        ...words,
-        ...values,
-        ...admitted,
-        // A role's rights have rows of their own.
-        ...(isStripped || (!hasSameRights && entry.role?.rights === undefined) ? describeRights(entry) : []),
-        ...(isStripped
-            ? [
-                  counterpart.role?.limits === undefined
-                      ? "and is left without any policy"
-                      : "and is allowed nothing",
-              ]
-            : []),
-    ];
+    const details = [...words, ...values, ...admitted];
+    if (isStripped) {
+        const end = counterpart.role?.limits ? "and is allowed nothing" : "and is left without any policy";
+        return [...details, ...describeRights(entry), end];
+    }
+    // A role's rights have rows of their own.
+    return hasSameRights || entry.role?.rights ? details : [...details, ...describeRights(entry)];
 }
 
 /** Returns whether an entry describes an attribute in words that the other does not have. */

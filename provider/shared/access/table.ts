@@ -1,4 +1,5 @@
 /** Formats the table, shown in previews and deployments, of who has access and how, and the fields of a refusal. */
+import { groupBy } from "../group-by";
 import { locatePage } from "../manual";
 import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
@@ -26,10 +27,8 @@ export function formatSection(heading: string, entries: readonly AccessEntry[]):
 
 /** Formats one row for each distinct `how`, listing everyone who has access that way. */
 export function formatRows(entries: readonly AccessEntry[]): readonly string[] {
-    const namesByMethod = new Map<string, Set<string>>();
-    for (const { who, how } of entries)
-        namesByMethod.set(how, (namesByMethod.get(how) ?? new Set()).add(toShortLine(who)));
-    return [...namesByMethod].flatMap(([how, names]) => {
+    return [...groupBy(entries, ({ how }) => how)].flatMap(([how, same]) => {
+        const names = new Set(same.map(({ who }) => toShortLine(who)));
         const omittedCount = names.size - MAX_NAMES;
         const nameList =
             [...names].slice(0, MAX_NAMES).join(", ") + (omittedCount > 0 ? ` and ${omittedCount} more` : "");

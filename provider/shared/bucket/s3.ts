@@ -1,6 +1,7 @@
 /** Implements ObjectStore on S3. A multipart upload only becomes an object when the caller completes it. */
 import type * as S3 from "@aws-sdk/client-s3";
 import type { Readable } from "node:stream";
+import { splitIntoBatches } from "../group-by";
 import { connectToS3, toStoreError, type S3Connection, type S3Location } from "./connection";
 import type { ObjectStore, StoredObject, Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
@@ -55,8 +56,7 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
         },
         list: (prefix) => listObjects(s3, prefix),
         async delete(keys) {
-            for (let offset = 0; offset < keys.length; offset += MAX_DELETE_BATCH) {
-                const batch = keys.slice(offset, offset + MAX_DELETE_BATCH);
+            for (const batch of splitIntoBatches(keys, MAX_DELETE_BATCH)) {
                 const Delete = { Objects: batch.map((Key) => ({ Key })), Quiet: true };
                 const { Errors = [] } = await call("DeleteObjects", `${batch.length} objects`, () =>
                     client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),

@@ -1,6 +1,5 @@
 /** Detects whether a profile in an AWS or OUTSCALE config file has changed since it was written. */
-import { createHash } from "node:crypto";
-import { canonicalJson } from "../canonical-json";
+import { canonicalJson, digestValue } from "../canonical-json";
 
 /** A profile's settings, by key. */
 export type ProfileValue = Readonly<Record<string, unknown>>;
@@ -21,5 +20,5 @@ export function findDriftedKeys(written: ProfileValue, current: unknown): string
 
 /** Hashes a profile, so that changes can be detected without storing its content. */
 export function hashProfile(value: unknown): string {
-    return createHash("sha256").update(canonicalJson(value)).digest("hex");
+    return digestValue(value);
 }

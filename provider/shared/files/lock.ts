@@ -4,11 +4,11 @@ import { readlinkSync } from "node:fs";
 import { link, rm, stat, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { Context } from "../../engine/resource";
-import { readFileBytesAsync } from "../input/file-text";
 import { tryParseJson } from "../json";
 import { errorCode } from "../error-code";
 import { wrapFileError, fileNotWrittenError } from "./errors";
 import { LIMITS } from "../input/limits";
+import { readBytesIfExists } from "./location";
 
 export type Clock = Pick<Context<unknown>, "now" | "sleep">;
 
@@ -149,11 +149,6 @@ function describeHolder(text: string | undefined): string {
 }
 
 async function readIfExists(file: string): Promise<string | undefined> {
-    try {
-        // A crash can leave any bytes in it.
-        return (await readFileBytesAsync(file, LIMITS.settings)).toString();
-    } catch (error) {
-        if (errorCode(error) === "ENOENT") return undefined;
-        throw wrapFileError(file, "read", error);
-    }
+    // A crash can leave any bytes in it.
+    return (await readBytesIfExists({ path: file, realPath: file }, LIMITS.settings))?.toString();
 }

@@ -3,15 +3,15 @@ import http from "node:http";
 import {
     expandHome,
     findUtf16File,
-    resolveProfileChain,
-    readProfiles,
     getSelectedProfile,
+    readProfiles,
+    resolveProfileChain,
 } from "../aws-profiles";
 import { PortcullisError } from "../errors";
 import { toShortLine } from "../text/one-line";
 import { getSystemCode } from "../error-code";
 import { PlainAgent, SecureAgent } from "./agent";
-import { createProcessCredentials, type CredentialSource } from "./aws-credential-process";
+import { createProcessCredentials } from "./aws-credential-process";
 import { explainFailure, type Explanation } from "./explain";
 import { classifyErrorCode, TransportFailure } from "./failure";
 import { readCaBundle, SYSTEM_STORE_HINT, describeSkippedBundles, type CaBundle } from "./trust";
@@ -24,23 +24,6 @@ export interface AwsTimeouts {
     readonly socketTimeout?: number;
 }
 
-export interface AwsConnection {
-    readonly customUserAgent: string;
-    readonly requestHandler: AwsTimeouts & {
-        readonly throwOnRequestTimeout: true;
-        readonly httpAgent: PlainAgent;
-        readonly httpsAgent: SecureAgent;
-    };
-}
-
-export interface AwsClientSettings extends AwsConnection {
-    /**
-     * The settings for the STS and SSO clients that the SDK creates to get credentials. Metadata clients ignore them.
-     */
-    readonly clientConfig: AwsConnection;
-    readonly credentials?: CredentialSource;
-}
-
 /** The SDK's own defaults. */
 const CONNECTION_POOL = { keepAlive: true, maxSockets: 50 };
 const THROTTLING_CODE = /Throttl|TooManyRequests|RequestLimitExceeded|ThroughputExceeded|SlowDown/;
@@ -48,14 +31,14 @@ export const THROTTLING_REMEDY =
     "Run again in a minute. Other clients of the account count towards the same limit.";
 
 /** Returns options to spread into an SDK client's constructor. */
-export function awsClientSettings(timeouts: AwsTimeouts): AwsClientSettings {
+export function awsClientSettings(timeouts: AwsTimeouts) {
     // Silence the SDK's warning that future versions need a newer Node.js. Users cannot act on it.
     process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
     bypassProxyForMetadata();
     const profileChain = resolveProfileChain(readProfiles(), getSelectedProfile());
     const bundle = readProfileBundle(profileChain[0]?.ca_bundle);
     const network = { caPem: bundle !== undefined && "pem" in bundle ? bundle.pem : undefined };
-    const connection: AwsConnection = {
+    const connection = {
         customUserAgent: USER_AGENT,
         requestHandler: {
             ...timeouts,
@@ -66,6 +49,7 @@ export function awsClientSettings(timeouts: AwsTimeouts): AwsClientSettings {
         },
     };
     const credentials = createProcessCredentials(profileChain, connection);
+    // `clientConfig` is for the STS and SSO clients that the SDK creates to get credentials. Metadata clients ignore it.
     return { ...connection, clientConfig: connection, ...(credentials && { credentials }) };
 }
 

@@ -12,7 +12,7 @@ interface AwsCredentials {
     readonly expiration?: Date;
 }
 
-export type CredentialSource = (callerOptions?: object) => Promise<AwsCredentials>;
+type CredentialSource = (callerOptions?: object) => Promise<AwsCredentials>;
 
 /** The SDK requests new credentials this long before they expire. */
 const RENEWAL_MS = 5 * 60_000;

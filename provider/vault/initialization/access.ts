@@ -7,9 +7,9 @@ import { z } from "zod";
 import { tryReadBundle } from "../../pki/x509/file-formats";
 import { parseBundle, isIssuedBy } from "../../pki/x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../../pki/x509/parsed-certificate";
-import { digestValue } from "../../shared/access/confirmation";
 import type { Deployer } from "../../shared/access/deployer";
 import { readCondition, type Access, type Entry, type Expiry, type Gate } from "../../shared/access/gate";
+import { digestValue } from "../../shared/canonical-json";
 import { locatePage } from "../../shared/manual";
 import {
     administratorSchema,

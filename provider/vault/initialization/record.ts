@@ -1,9 +1,9 @@
 /** Reads and writes the initialisation record: a Vault KV entry that lets an interrupted run resume. */
 import { z } from "zod";
+import { digestValue } from "../../shared/canonical-json";
 import { PortcullisError } from "../../shared/errors";
 import { anySchema } from "../client/client";
 import { VaultRefusal } from "../client/errors";
-import { digestValue } from "../../shared/access/confirmation";
 import type { VaultInitializationInputs } from "./inputs";
 import { RECORD_MOUNT } from "./policies";
 import type { Session } from "../client/session";

@@ -92,7 +92,7 @@ function subtractValues(statement: Statement, others: readonly Statement[]): Sta
         const groups = groupBy(rests, ({ rest }) => canonicalJson([rest.actions, rest.resources]));
         return [...groups.values()].map((same) =>
             withValues(
-                same[0]?.rest ?? part,
+                same[0].rest,
                 same.map(({ value }) => value),
             ),
         );

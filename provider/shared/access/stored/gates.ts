@@ -2,11 +2,13 @@
 import { z } from "zod";
 import { mergeAlternatives } from "../alternatives";
 import { canonicalJson } from "../../canonical-json";
+import { mapValues } from "../../group-by";
 import {
     APPLIES,
     conditionSchema,
     entrySchema,
     gateSchema,
+    listEntryRoles,
     phraseSchema,
     readCondition,
     type Entry,
@@ -18,9 +20,7 @@ import { applyTotalDenial } from "../statements/difference";
 
 /** In the result, an entry has positions in its gate's `roles`, `lists` and `phrases`, for what entries may share. */
 export function toStoredGate({ entries, ...gate }: Gate): object {
-    const roles = new Map(
-        [...new Set(entries.flatMap(({ role }) => role ?? []))].map((role, index) => [role, index]),
-    );
+    const roles = new Map(listEntryRoles(entries).map((role, index) => [role, index]));
     const [lists, phrases] = [createTable(), createTable()];
     const stored = entries.map(({ role, how, conditions, ...entry }) => ({
         ...entry,
@@ -40,10 +40,6 @@ function createTable(): { readonly items: readonly object[]; readonly add: (item
         return position;
     };
     return { items, add };
-}
-
-function mapValues<T, U>(record: Readonly<Record<string, T>>, convert: (value: T) => U): Record<string, U> {
-    return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, convert(value)]));
 }
 
 const currentSchema = gateSchema

@@ -95,8 +95,8 @@ function listSlips(change: GateChange): readonly (Typo & Record<"from" | "to", E
     // A subject that is not known yet may be the one that seems to go.
     if (!isFullyKnown(change.gate)) return [];
     const deployed = new Set(change.before.flatMap(listWords));
-    return listReplacements(change).flatMap(({ lost, gained }) => {
-        return lost.flatMap((from) => {
+    return listReplacements(change).flatMap(({ lost, gained }) =>
+        lost.flatMap((from) => {
             const slips = gained.flatMap((to) =>
                 listClaims(to)
                     .flatMap(([claim, value]) =>
@@ -110,8 +110,8 @@ function listSlips(change: GateChange): readonly (Typo & Record<"from" | "to", E
                 ({ to, meant }) =>
                     !corrects(from, to) && !gained.some((each) => listWords(each).includes(meant)),
             );
-        });
-    });
+        }),
+    );
 }
 
 /** Lists what `allowLockout` must confirm. What is deployed already is taken to work. */
@@ -142,7 +142,7 @@ export function listMistakenSubjects(change: GateChange, secretRevision: number)
     const candidates = after.filter((entry) => readSubject(entry) !== undefined);
     return [...groupBy(candidates, identifyInRole)].flatMap(([identity, parts], index): Removal[] => {
         const [entry, reason] = [parts[0], parts.map(explain).find(Boolean)];
-        if (entry === undefined || reason === undefined) return [];
+        if (reason === undefined) return [];
         const isSecret = parts.some(isHidden);
         return [
             {
