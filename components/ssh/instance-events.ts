@@ -60,12 +60,8 @@ export function subscribeToInstances(
         { rule: rule.name, targetId: "queue", arn: queue.arn },
         { parent, dependsOn: [sendPermission] },
     );
-    const receivePermission = createRolePolicy(
-        aws,
-        { name: `${name}-policy`, parent },
-        role.name,
-        queue.arn.apply(buildReceivePolicy),
-    );
+    const receivePolicy = queue.arn.apply(buildReceivePolicy);
+    const receivePermission = createRolePolicy(aws, { name, parent }, "policy", role.name, receivePolicy);
     const mapping = new (aws("lambda/eventSourceMapping").EventSourceMapping)(
         `${name}-mapping`,
         {

@@ -14,8 +14,11 @@ import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
 import type { PolicyDocument } from "../shared/iam-policies";
 import { listDependencies, type Children } from "../shared/chain";
+import { GrantOrder } from "../shared/completion";
 import type { ComponentContext } from "../shared/component-context";
+import type { InputGate } from "../shared/guard";
 import { createRole } from "../shared/iam-role";
+import type { DeployedContext } from "../shared/labels";
 
 /** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */
 export type Aws = ReturnType<typeof createAwsLoader>;
@@ -78,17 +81,33 @@ export function createWorkersTable(aws: Aws, { name, parent, tags, protection }:
     );
 }
 
+/** Creates the child `<component>-<suffix>`. */
 export function createRolePolicy(
     aws: Aws,
     { name, parent }: Pick<ComponentContext, "name" | "parent">,
+    suffix: string,
     role: pulumi.Input<string>,
     policy: pulumi.Output<PolicyDocument>,
     opts: pulumi.CustomResourceOptions = {},
 ): pulumi.Resource {
-    return new (aws("iam/rolePolicy").RolePolicy)(
-        name,
-        { role, policy: policy.apply((document) => JSON.stringify(document)) },
-        { ...opts, parent },
+    const args = { role, policy: pulumi.jsonStringify(policy) };
+    return new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { ...opts, parent });
+}
+
+/** Gives the policy to each of the roles in `callers` or `readers`, once the change has passed its checks. */
+export function grantToRoles(
+    aws: Aws,
+    context: ComponentContext & DeployedContext,
+    kind: "caller" | "reader",
+    roles: Readonly<Record<string, pulumi.Input<string>>>,
+    policy: pulumi.Output<PolicyDocument>,
+    afterChecks: InputGate,
+): pulumi.Resource[] {
+    const order = new GrantOrder(context);
+    return Object.entries(roles).map(([label, role]) =>
+        order.declare(`${kind}-${label}`, (opts) =>
+            createRolePolicy(aws, context, `${kind}-${label}`, afterChecks(role), policy, opts),
+        ),
     );
 }
 
@@ -119,20 +138,17 @@ export interface PackagedFunction {
 
 export function createPackagedFunction(
     aws: Aws,
-    { name, parent, tags }: Omit<ComponentContext, "protection">,
+    context: Omit<ComponentContext, "protection">,
     { role, logGroup, queue }: FunctionPrerequisites,
     options: FunctionOptions,
 ): PackagedFunction {
+    const { name, parent, tags } = context;
     const { description, variables, timeout, memorySize, vpc } = options;
     const isInVpc = vpc !== undefined;
-    const runtimeAccess = createRolePolicy(
-        aws,
-        { name: `${name}-runtime-policy`, parent },
-        role.name,
-        pulumi
-            .all([logGroup.arn, queue.arn])
-            .apply(([logGroupArn, queueArn]) => buildRuntimePolicy({ logGroupArn, queueArn, isInVpc })),
-    );
+    const runtimePolicy = pulumi
+        .output({ logGroupArn: logGroup.arn, queueArn: queue.arn, isInVpc })
+        .apply(buildRuntimePolicy);
+    const runtimeAccess = createRolePolicy(aws, context, "runtime-policy", role.name, runtimePolicy);
     const code = readBundle(options.bundle);
     const lambda = new (aws("lambda/function").Function)(
         `${name}-function`,
@@ -163,25 +179,27 @@ export function createPackagedFunction(
     if (!isInVpc) return { lambda, networkPolicies: [] };
     // In a VPC, the Lambda service needs network permissions on the role. Deny them to the function's own code.
     const denyPolicy = lambda.arn.apply(buildNetworkDenyPolicy);
-    const context = { name: `${name}-network-policy`, parent };
-    return { lambda, networkPolicies: [createRolePolicy(aws, context, role.name, denyPolicy)] };
+    return {
+        lambda,
+        networkPolicies: [createRolePolicy(aws, context, "network-policy", role.name, denyPolicy)],
+    };
 }
 
-/** Invokes a function at a fixed rate with a constant event. */
-export function scheduleFunction(
+/** Schedules the run that updates new and previously unreachable workers. */
+export function scheduleReconciliation(
     aws: Aws,
-    { name, parent, tags, protection = {} }: Omit<ComponentContext, "protection"> & Partial<ComponentContext>,
+    { name: componentName, parent, tags, protection }: ComponentContext,
     lambda: LambdaFunction,
     options: {
         readonly description: string;
         /** Must be a multiple of 60. */
         readonly everySeconds: number;
-        readonly input: object;
         /** The resources that must exist before the first invocation. */
         readonly after: Children;
     },
 ): pulumi.Resource {
-    const { description, everySeconds, input, after } = options;
+    const { description, everySeconds, after } = options;
+    const name = `${componentName}-reconcile`;
     const rule = new (aws("cloudwatch/eventRule").EventRule)(
         name,
         { description, scheduleExpression: `rate(${everySeconds / 60} minutes)`, tags },
@@ -204,7 +222,7 @@ export function scheduleFunction(
         {
             rule: rule.name,
             arn: lambda.arn,
-            input: JSON.stringify(input),
+            input: JSON.stringify({ action: "reconcile" }),
             // Set the ID only if Pulumi's automatic ID would be too long. Always setting it would replace deployed
             // targets.
             ...(isAutoIdTooLong && { targetId: targetName }),

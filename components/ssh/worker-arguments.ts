@@ -2,9 +2,8 @@
  * Defines the fields and rules that the schemas of SshKeyRotation and SshCertificates have in common. Both manage SSH
  * access to workers, which are the EC2 instances with a given tag.
  */
-import { createHash } from "node:crypto";
 import { z } from "zod";
-import { canonicalJson } from "../../provider/shared/canonical-json";
+import { digestValue } from "../../provider/shared/canonical-json";
 import { tryParseDuration } from "../../provider/shared/duration";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import {
@@ -24,7 +23,7 @@ type Vpc = Record<"subnetIds" | "securityGroupIds", string[]>;
 
 /** Returns six hex digits that identify a worker tag, for the names of resources that are specific to that tag. */
 export function hashWorkerTag(tag: WorkerTag): string {
-    return createHash("sha256").update(canonicalJson(tag)).digest("hex").slice(0, 6);
+    return digestValue(tag).slice(0, 6);
 }
 
 const tagSchema = schemaFor<WorkerTag>().fields({

@@ -19,25 +19,23 @@ export function createKmsSigner(
     config: CertificatesConfig,
     prerequisites: FunctionPrerequisites,
     authorities: pulumi.Output<KmsAuthoritySettings[]>,
-    { table: hostsTable, verified }: TrustResources,
+    { table, verified }: TrustResources,
 ): LambdaFunction {
-    const policy = createRolePolicy(
-        aws,
-        { name: `${name}-signer-policy`, parent },
-        prerequisites.role.name,
-        // The unused URN makes the policy wait for `verified` too.
-        pulumi
-            .all([authorities, pulumi.output(verified.then(({ urn }) => urn))])
-            .apply(([keys]) => buildSignerPolicy(keys.map(({ keyArn }) => keyArn))),
-    );
-    const settings: pulumi.Output<SignerSettings> = pulumi
-        .all([authorities, hostsTable.name, pulumi.output(config.rules)])
-        .apply(([keys, tableName, rules]) => ({ ...rules, authorities: keys, table: tableName }));
+    // The unused URN makes the policy wait for `verified` too.
+    const signing = pulumi
+        .all([authorities, pulumi.output(verified.then(({ urn }) => urn))])
+        .apply(([keys]) => buildSignerPolicy(keys.map(({ keyArn }) => keyArn)));
+    const policy = createRolePolicy(aws, { name, parent }, "signer-policy", prerequisites.role.name, signing);
+    const settings: pulumi.Output<SignerSettings> = pulumi.output({
+        ...config.rules,
+        authorities,
+        table: table.name,
+    });
     return createPackagedFunction(aws, { name: `${name}-signer`, parent, tags }, prerequisites, {
         component: "SshCertificates",
         description: "Gives SSH certificates of minutes to whoever may call it",
         bundle: "signer.js",
-        variables: { [SETTINGS_VARIABLE]: settings.apply((value) => JSON.stringify(value)) },
+        variables: { [SETTINGS_VARIABLE]: pulumi.jsonStringify(settings) },
         timeout: 15,
         memorySize: 256,
         vpc: undefined,

@@ -3,11 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
 import { ResourceChain } from "../../shared/chain";
-import { GrantOrder } from "../../shared/completion";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { subscribeToInstances } from "../instance-events";
-import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
+import { createFunctionPrerequisites, grantToRoles, scheduleReconciliation } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
 import { describeAccess, listSigningSettings, readDeployedGates } from "./access";
@@ -21,7 +20,7 @@ import { resolveCertificatesConfig } from "./config";
 import { buildCallerPolicy, buildVaultSigningPolicy } from "./policies";
 import { checkFunctionNetwork } from "../function-network";
 import { createCertificatesSchema } from "./schema";
-import { scheduleTrustReconciliation, createTrustResources, type TrustResources } from "./trust";
+import { createTrustResources, type TrustResources } from "./trust";
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
 import { loadPulumiVault } from "./vault";
 import { checkVaultClaims } from "./vault-claims";
@@ -136,8 +135,8 @@ export class SshCertificates extends GateComponent {
             finalResources.push(signer);
             [authorities, this.signer] = [kmsKeys, signer.arn];
             callerPolicy = pulumi
-                .all([signer.arn, trustResources.table.arn])
-                .apply(([signerArn, tableArn]) => buildCallerPolicy({ signerArn, tableArn }));
+                .output({ signerArn: signer.arn, tableArn: trustResources.table.arn })
+                .apply(buildCallerPolicy);
         } else {
             const chain = new ResourceChain(this, opts?.dependsOn);
             const vaultAuthorities = createVaultAuthorities(
@@ -163,22 +162,20 @@ export class SshCertificates extends GateComponent {
             this.vault = { signPaths, policy: buildVaultSigningPolicy(vaultMountsPath) };
             callerPolicy = trustResources.table.arn.apply((tableArn) => buildCallerPolicy({ tableArn }));
         }
-        const grantOrder = new GrantOrder(context);
-        for (const [label, role] of Object.entries(callers)) {
-            const child = { name: `${name}-caller-${label}`, parent: this };
-            finalResources.push(
-                grantOrder.declare(`caller-${label}`, (order) =>
-                    createRolePolicy(aws, child, afterChecks(role), callerPolicy, order),
-                ),
-            );
-        }
+        finalResources.push(...grantToRoles(aws, context, "caller", callers, callerPolicy, afterChecks));
         const events = subscribeToInstances(aws, context, {
             lambda: trustResources.lambda,
             role: trustPrerequisites.role,
             tag: workerTag,
             after: [trustResources.verified],
         });
-        scheduleTrustReconciliation(context, config, trustResources, [...finalResources, ...events]);
+        // The schedule has Pulumi's `protect` option and depends on all other resources, so `destroy` stops before deleting
+        // any of them. The CAs' keys cannot have `protect` themselves, because replacing a CA must delete its key.
+        scheduleReconciliation(aws, context, trustResources.lambda, {
+            description: "Has workers that were away, or are new, trust the SSH authorities",
+            everySeconds: config.reconcileSeconds,
+            after: [trustResources.verified, ...trustResources.networkPolicies, ...finalResources, ...events],
+        });
         this.recordAccess({ after: [trustResources.verified, ...finalResources] });
 
         this.publicKeys = authorities.apply((list) =>
@@ -187,7 +184,7 @@ export class SshCertificates extends GateComponent {
         this.workerTag = pulumi.output(workerTag);
         this.tableName = trustResources.table.name;
         this.logGroupName = trustPrerequisites.logGroup.name;
-        this.callPolicy = callerPolicy.apply((document) => JSON.stringify(document));
+        this.callPolicy = pulumi.jsonStringify(callerPolicy);
         this.registerOutputs({
             signer: this.signer,
             vault: this.vault,

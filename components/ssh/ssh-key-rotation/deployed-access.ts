@@ -1,6 +1,6 @@
 /** Reads who gets in with the key of SshKeyRotation from its deployed children. */
 import { z } from "zod";
-import type { Condition, Entry, Gate } from "../../../provider/shared/access/gate";
+import { readExactValue, type Condition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import type { Evidence } from "../../shared/access/facts";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { parseJsonOutput, readDeployedRoles, readDeployedRollouts } from "../access";
@@ -69,7 +69,7 @@ function alignEntry(entry: Entry, plannedEntries: readonly Entry[]): Entry {
 }
 
 function readList(condition: Condition | undefined): readonly string[] {
-    return condition !== undefined && "equals" in condition ? condition.equals.split(" ") : [];
+    return readExactValue(condition)?.split(" ") ?? [];
 }
 
 function readInstallations(children: readonly DeployedChild[]): readonly Installation[] {

@@ -1,7 +1,7 @@
 /** Works out which addresses the option `from="…"` of `authorized_keys` admits. Source: addrmatch.c of OpenSSH. */
 import ipaddr from "ipaddr.js";
-import { conditionsOverlap } from "../../../provider/shared/access/coverage";
 import type { Condition } from "../../../provider/shared/access/gate";
+import { matchesAny } from "../../../provider/shared/access/patterns";
 import {
     coversRange,
     parseRange,
@@ -80,7 +80,7 @@ function parseNetwork(text: string): Pick<Item, "ranges" | "problem"> | undefine
     if (!ipaddr.isValid(host)) return undefined;
     const address = ipaddr.parse(host);
     const family = address.kind() === "ipv4" ? 4 : 6;
-    const bits = countBits(family);
+    const bits = family === 4 ? 32 : 128;
     const hostBits = bits - Number(prefix ?? bits);
     if (hostBits < 0)
         return { ranges: [], problem: `"${text}" in from= has too long a prefix. Use at most /${bits}.` };
@@ -108,7 +108,7 @@ function expandPattern(pattern: string): readonly AddressRange[] | undefined {
     if (start === "" || octetCount > 4 || (octetCount < 4 && !/^\d*\*$/.test(octet))) return undefined;
     const fixedCount = start.split(".").length;
     return Array.from({ length: 256 }, (_, value) => String(value))
-        .filter((value) => conditionsOverlap({ octet: { like: octet } }, { octet: { equals: value } }))
+        .filter((value) => matchesAny([octet], value))
         .map((value) => `${start}${value}${".0".repeat(4 - fixedCount)}`)
         .filter(isRange)
         .map((network) => parseRange(`${network}/${fixedCount * 8}`));
@@ -145,8 +145,4 @@ function subtractRanges(ranges: readonly AddressRange[], holes: readonly Address
         return [...split({ ...part, last: middle }), ...split({ ...part, first: middle + 1n })];
     };
     return ALL_ADDRESSES.flatMap(split).map(formatCidr);
-}
-
-function countBits(family: AddressRange["family"]): number {
-    return family === 4 ? 32 : 128;
 }

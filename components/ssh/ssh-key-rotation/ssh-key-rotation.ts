@@ -1,12 +1,19 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { GrantOrder } from "../../shared/completion";
+import { SETTINGS_VARIABLE, type RotationSettings } from "../../../workloads/ssh/rotation/settings";
+import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
-import { createFunctionPrerequisites, createRolePolicy } from "../packaged-function";
+import {
+    createFunctionPrerequisites,
+    createPackagedFunction,
+    createRolePolicy,
+    grantToRoles,
+    scheduleReconciliation,
+} from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { getArnScope } from "../arn-scope";
 import { describeAccess, listRotationSettings } from "./access";
@@ -18,13 +25,13 @@ import { findDeployedKeys } from "./deployed-keys";
 import { resolveRotationConfig } from "./config";
 import { checkKeyOptions } from "./key-options";
 import { buildRotationFunctionPolicy, buildReaderPolicy } from "./policies";
-import { createRotationFunction } from "./rotation-function";
 import { checkFunctionNetwork } from "../function-network";
 import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
-import { createLifecycleInvocation, createWorkerAccess } from "./worker-access";
-import { scheduleKeyReconciliation, scheduleRotation } from "./triggers";
+import { scheduleRotation } from "./triggers";
 import { GateComponent } from "../../shared/access/gate-component";
+import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
+import { hashWorkerTag } from "../worker-arguments";
 
 /**
  * An SSH key in Secrets Manager that a Lambda function rotates on a schedule. The key is for one user on the workers:
@@ -108,55 +115,61 @@ export class SshKeyRotation extends GateComponent {
             parsed.permissionsBoundary,
         );
         const roleName = prerequisites.role.name;
+        const { user, overlapSeconds, maxAbsent, keyType, address } = config;
         const workerAccess = this.declareLater(tag, (known) =>
-            createWorkerAccess(context, config, known, {
+            createWorkerAccess(aws, context, {
+                tag: known,
+                suffix: `${user}-${hashWorkerTag(known)}`,
                 scope: arnScope,
-                // This holds back the SSM document, and with it every change on the workers.
-                secretArn: afterChecks(secret.arn),
                 roleName,
+                // This holds back the SSM document, and with it every change on the workers.
+                ownerArn: afterChecks(secret.arn),
+                buildContent: (marker) =>
+                    pulumi.output({ user, keyOptions, marker }).apply(buildAuthorizedKeysDocument),
             }),
         );
         const policyArgs = pulumi.all([arnScope, resourceArns]);
         const lambdaPolicy = policyArgs.apply((values) => buildRotationFunctionPolicy(...values));
         const policies = [
             workerAccess.then(({ policy }) => policy),
-            createRolePolicy(aws, { name: `${name}-function-policy`, parent: this }, roleName, lambdaPolicy),
+            createRolePolicy(aws, context, "function-policy", roleName, lambdaPolicy),
         ];
-        const { user, overlapSeconds, maxAbsent, keyType, address } = config;
-        const documentName = pulumi.output(workerAccess.then(({ document }) => document.name));
-        const settings = pulumi
-            .all([secret.arn, table.name, documentName, tag])
-            .apply(([secretArn, table, document, known]) => ({
-                secretArn,
-                table,
-                document,
-                user,
-                tag: known,
-                overlapSeconds,
-                maxAbsent,
-                keyType,
-                address,
-            }));
-        const { lambda, networkPolicies } = createRotationFunction(
-            context,
-            prerequisites,
-            settings,
-            vpc && afterChecks(vpc),
-            policies,
-        );
-        // Invokes the function on create, to install the key, and on destroy, to remove the managed keys.
-        const lifecycle = this.declareLater(workerAccess, (access) =>
-            createLifecycleInvocation(context, config, access, lambda.name, policies),
-        );
-
-        const readerPolicy = policyArgs.apply((values) => buildReaderPolicy(...values));
-        const grantOrder = new GrantOrder(context);
-        const readerPolicies = Object.entries(readers).map(([label, role]) => {
-            const child = { name: `${name}-reader-${label}`, parent: this };
-            return grantOrder.declare(`reader-${label}`, (order) =>
-                createRolePolicy(aws, child, afterChecks(role), readerPolicy, order),
+        const settings: pulumi.Output<RotationSettings> = pulumi.output({
+            secretArn: secret.arn,
+            table: table.name,
+            document: pulumi.output(workerAccess.then(({ document }) => document.name)),
+            user,
+            tag,
+            overlapSeconds,
+            maxAbsent,
+            keyType,
+            address,
+        });
+        const { lambda, networkPolicies } = createPackagedFunction(aws, context, prerequisites, {
+            component: "SshKeyRotation",
+            description: "Changes an SSH key, and keeps it working on every worker",
+            bundle: "rotation.js",
+            variables: { [SETTINGS_VARIABLE]: pulumi.jsonStringify(settings) },
+            // This is Lambda's maximum, because the function waits for the workers.
+            timeout: 900,
+            // In MB. The function needs only 150 MB, but Lambda allots CPU in proportion to memory. Testing the key with
+            // SSH logins to hundreds of workers needs half a vCPU.
+            memorySize: 1024,
+            vpc: vpc && afterChecks(vpc),
+            dependsOn: policies,
+        });
+        const lifecycle = this.declareLater(workerAccess, ({ suffix, document }) => {
+            const input = pulumi.jsonStringify({ action: "release", document: document.name, user, tag });
+            return createLifecycleInvocation(
+                aws,
+                context,
+                suffix,
+                { functionName: lambda.name, input },
+                policies,
             );
         });
+        const readerPolicy = policyArgs.apply((values) => buildReaderPolicy(...values));
+        const readerPolicies = grantToRoles(aws, context, "reader", readers, readerPolicy, afterChecks);
         const alarmResources =
             alarms === undefined
                 ? []
@@ -170,7 +183,12 @@ export class SshKeyRotation extends GateComponent {
                       gate: afterChecks,
                       reconcileSeconds: config.reconcileSeconds,
                   });
-        const reconcileSchedule = scheduleKeyReconciliation(context, config, lambda, [lifecycle]);
+        // `destroy` deletes this schedule first, so it cannot reinstall removed keys.
+        const reconcileSchedule = scheduleReconciliation(aws, { ...context, protection: {} }, lambda, {
+            description: "Brings SSH keys up to date on workers that were away, or are new",
+            everySeconds: config.reconcileSeconds,
+            after: [lifecycle],
+        });
         const instanceSubscriptions = subscribeToInstances(aws, context, {
             lambda,
             role: prerequisites.role,
@@ -188,7 +206,7 @@ export class SshKeyRotation extends GateComponent {
         this.tableName = table.name;
         this.functionName = lambda.name;
         this.logGroupName = prerequisites.logGroup.name;
-        this.readPolicy = readerPolicy.apply((document) => JSON.stringify(document));
+        this.readPolicy = pulumi.jsonStringify(readerPolicy);
         this.registerOutputs({
             secretArn: this.secretArn,
             kmsKeyArn: this.kmsKeyArn,

@@ -1,28 +1,12 @@
-/** Creates the schedules of SshKeyRotation's Lambda function: key rotation, and updates of servers ("workers"). */
+/** Has Secrets Manager invoke SshKeyRotation's Lambda function for each rotation. */
 import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ArnScope } from "../../shared/iam-policies";
-import { scheduleFunction } from "../packaged-function";
 import { listDependencies, type Children } from "../../shared/chain";
 import type { ComponentContext } from "../../shared/component-context";
 import { aws } from "./aws";
 import type { RotationConfig } from "./config";
-
-/** Schedules worker updates. `destroy` deletes this schedule first, so it cannot reinstall removed keys. */
-export function scheduleKeyReconciliation(
-    { name, parent, tags }: ComponentContext,
-    { reconcileSeconds }: RotationConfig,
-    lambda: LambdaFunction,
-    after: Children,
-): pulumi.Resource {
-    return scheduleFunction(aws, { name: `${name}-reconcile`, parent, tags }, lambda, {
-        description: "Brings SSH keys up to date on workers that were away, or are new",
-        everySeconds: reconcileSeconds,
-        input: { action: "reconcile" },
-        after,
-    });
-}
 
 /** Enables rotation. It has Pulumi's `protect` and depends on all other children, so a refused destroy deletes none. */
 export function scheduleRotation(
