@@ -64,8 +64,8 @@ describe("a session on a worker", function () {
             stderr: "",
         });
         assert.deepEqual(await session.run("cat", { input: "é\n" }), { code: 0, stdout: "é\n", stderr: "" });
-        const long = await session.run("head -c 9000000 /dev/zero | tr '\\0' x", { maxOutputBytes: 100_000 });
-        assert.deepEqual([long.code, long.stdout.length], [0, 100_000]);
+        const long = await session.run("head -c 9000000 /dev/zero | tr '\\0' x");
+        assert.deepEqual([long.code, long.stdout.length], [0, 65_536]);
         session.close();
     });
 

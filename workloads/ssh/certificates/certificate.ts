@@ -1,7 +1,7 @@
 /** Encodes and signs OpenSSH user certificates, which ssh2 cannot. Source: OpenSSH's PROTOCOL.certkeys. */
 import { randomBytes } from "node:crypto";
 import { parseChildren } from "../../../provider/pki/x509/der";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { invalidInput } from "../../../provider/shared/errors";
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
 import { encodeStrings, encodeUint32, encodeUint64, WireReader } from "../../../provider/ssh/wire";
 
@@ -45,13 +45,15 @@ const CERTIFICATE_TYPE_SUFFIX = "-cert-v01@openssh.com";
 export async function signCertificate(content: CertificateContent, authority: Authority): Promise<string> {
     const [type = "", blob = ""] = (extractSshPublicKey(content.publicKey) ?? "").split(" ");
     if (!SUPPORTED_KEY_TYPES.test(type)) {
-        throw invalidInputError(
+        throw invalidInput(
+            undefined,
             "The key to certify is not an SSH public key of a supported type.",
             "Use a public key of type ssh-ed25519, ecdsa-sha2-nistp…, ssh-rsa or sk-…, as in its .pub file.",
         );
     }
     if (content.principals.length === 0 || content.principals.includes("")) {
-        throw invalidInputError(
+        throw invalidInput(
+            undefined,
             "The certificate has no principals, so it would be valid for every user.",
             "Add at least one principal.",
         );
@@ -108,8 +110,4 @@ function encodeOptions(entries: readonly (readonly [string, Buffer])[]): Buffer 
 
 function toEpochSeconds(date: Date): bigint {
     return BigInt(Math.floor(date.getTime() / 1_000));
-}
-
-function invalidInputError(problem: string, remedy: string): PortcullisError {
-    return new PortcullisError({ code: "InvalidInput", problem, remedy });
 }

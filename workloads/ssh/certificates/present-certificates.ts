@@ -4,23 +4,8 @@
  */
 import type { Client, ParsedKey } from "ssh2";
 import { encodeStrings, WireReader } from "../../../provider/ssh/wire";
+import type { ClientInternals } from "../login/ssh2-internals";
 import { encodeSignature } from "./certificate";
-
-type Sign = (signedData: Buffer, done: (signature: Buffer) => void) => void;
-
-/** The private parts of ssh2 1.17's client that the patch uses. A test covers them with a real sshd. */
-interface ClientInternals {
-    readonly _protocol: {
-        authPK: (user: string, key: ParsedKey, algorithm?: string, sign?: Sign) => void;
-        readonly _packetRW: {
-            readonly write: {
-                readonly allocStart: number;
-                readonly alloc: (length: number) => Buffer;
-                finalize: (packet: Buffer) => Buffer;
-            };
-        };
-    };
-}
 
 /**
  * Makes the client present the next certificate, instead of the public key, on each authentication attempt. Call this

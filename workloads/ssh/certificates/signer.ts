@@ -2,11 +2,11 @@
 import { KMS } from "@aws-sdk/client-kms";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { buildAwsClientOptions } from "../lambda/client-options";
-import { signCertificate, type Authority } from "./certificate";
+import { signCertificate } from "./certificate";
 import { buildCertificateContent, signingRequestSchema } from "./grant";
 import { createKmsAuthority } from "./kms-authority";
 import type { SignerResponse } from "./signer-response";
-import type { KmsAuthoritySettings, SignerSettings } from "./settings";
+import type { SignerSettings } from "./settings";
 
 /**
  * Handles one request to the signer's Lambda function.
@@ -28,8 +28,11 @@ export async function issueCertificates(
         });
     }
     const content = buildCertificateContent(rules, request.data, { keyId: `portcullis ${requestId}`, now });
+    const kms = new KMS(buildAwsClientOptions());
     const results = await Promise.allSettled(
-        createAuthorities(authorities).map((authority) => signCertificate(content, authority)),
+        authorities.map(({ keyArn, publicKey }) =>
+            signCertificate(content, createKmsAuthority(kms, keyArn, publicKey)),
+        ),
     );
     // While a CA is being added or removed, IAM may deny signing with it. One certificate is enough.
     const certificates = results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
@@ -41,10 +44,4 @@ export async function issueCertificates(
     }
     // The last CA is the newest. Clients use it to look up the workers (SSH hosts) that trust it.
     return { certificates, authority: authorities.at(-1)?.publicKey ?? "", workers: workersTableName };
-}
-
-/** Uses the AWS SDK's default credentials, region and endpoint. */
-function createAuthorities(authorities: readonly KmsAuthoritySettings[]): readonly Authority[] {
-    const kms = new KMS(buildAwsClientOptions());
-    return authorities.map(({ keyArn, publicKey }) => createKmsAuthority(kms, keyArn, publicKey));
 }

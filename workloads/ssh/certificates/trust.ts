@@ -2,16 +2,16 @@
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { WorkerRecord } from "../workers/records";
 import { resolveMaxAbsent } from "../rotation/absence";
-import { findUnusedTag, refuseEmptyTag, type UnusedTag } from "../rotation/empty-tag";
+import { findUnusedTag, refuseEmptyTag } from "../rotation/empty-tag";
 import { parseInstanceEvents } from "../workers/instance-events";
 import { syncWorkers } from "../rotation/sync-workers";
 import { handleInstanceChanges } from "../rotation/new-workers";
 import { pruneRecords, loadCurrentContext, refreshWorkers } from "../rotation/reconcile";
-import { removeManagedKeys, type ReleaseResult } from "../rotation/release";
-import { getKeyRecord, logWorkerMetrics, type RotationContext } from "../rotation/context";
+import { removeManagedKeys } from "../rotation/release";
+import { getKeyRecord, listUnverified, logWorkerMetrics, type RotationContext } from "../rotation/context";
 import { reconcileEventSchema, releaseEventSchema } from "../rotation/settings";
 import { retryWhileDenied } from "../lambda/retry-denied";
-import { hasVerifiedKey, findLastLogin } from "../workers/worker-state";
+import { findLastLogin } from "../workers/worker-state";
 import type { FunctionRun } from "../rotation/dependencies";
 import { getAuthorityName } from "./authority-name";
 import type { TrustSettings } from "./settings";
@@ -25,7 +25,7 @@ export function handleTrustEvent(
     functionRun: FunctionRun,
     settings: TrustSettings,
     event: unknown,
-): Promise<ReleaseResult | UnusedTag | undefined> {
+): Promise<unknown> {
     return retryWhileDenied(functionRun, () => dispatchEvent(functionRun, settings, event));
 }
 
@@ -33,7 +33,7 @@ async function dispatchEvent(
     functionRun: FunctionRun,
     settings: TrustSettings,
     event: unknown,
-): Promise<ReleaseResult | UnusedTag | undefined> {
+): Promise<unknown> {
     // CAs are installed by the code that rotates SSH keys, which treats each CA as a key.
     const rotationSettings = toRotationSettings(settings);
     if (reconcileEventSchema.safeParse(event).success) {
@@ -44,10 +44,7 @@ async function dispatchEvent(
         return undefined;
     }
     const changes = parseInstanceEvents(event);
-    if (changes !== undefined) {
-        await handleInstanceChanges(functionRun, rotationSettings, changes);
-        return undefined;
-    }
+    if (changes !== undefined) return handleInstanceChanges(functionRun, rotationSettings, changes);
     // Pulumi sends a "release" event on create, update and delete. `tf.action` says which.
     const pulumiEvent = releaseEventSchema.safeParse(event);
     if (pulumiEvent.success) {
@@ -69,15 +66,11 @@ async function rollOutAuthorities(
     context: RotationContext,
     { authorities, maxAbsent, user }: TrustSettings,
 ): Promise<undefined> {
-    const { current: newestCaKey, running, workers, keys, settings } = context;
+    const { current: newestCaKey, running, workers, keys } = context;
     if (newestCaKey === undefined) return;
     refuseEmptyTag(context);
     const newestAuthority = getKeyRecord(context, newestCaKey);
-    const findUnverified = (): RotationContext["running"] =>
-        running.filter(
-            (machine) => !hasVerifiedKey(workers.get(machine.id), machine, newestAuthority, settings),
-        );
-    await syncWorkers(context, findUnverified(), newestCaKey);
+    await syncWorkers(context, listUnverified(context, newestAuthority), newestCaKey);
     logWorkerMetrics(context);
 
     const removedAuthorities = keys.records.filter(({ publicKey }) =>
@@ -86,7 +79,7 @@ async function rollOutAuthorities(
     const formerUsers = findFormerUsers([...workers.values()], user);
     // If no CA or user was removed, failures are harmless: certificates from the older CA still work.
     if (removedAuthorities.length === 0 && formerUsers.length === 0) return;
-    const unverified = findUnverified();
+    const unverified = listUnverified(context, newestAuthority);
     const isVerifiedAnywhere = [...workers.values()].some(
         (worker) =>
             findLastLogin(worker, newestAuthority) !== undefined &&

@@ -12,19 +12,13 @@ export type LoginFailureReason =
     /** The host key was correct, but the host rejected the user's key. */
     | "keyRefused";
 
-/** "ProofFailed" is the general error code for a failed check that access works. */
-const CODE_BY_REASON = {
-    unreachable: "Unreachable",
-    hostKeyRefused: "ProofFailed",
-    keyRefused: "ProofFailed",
-} as const;
-
 export class LoginFailed extends PortcullisError {
     constructor(
         public readonly reason: LoginFailureReason,
         parts: Omit<ErrorParts, "code">,
     ) {
-        super({ code: CODE_BY_REASON[reason], ...parts });
+        // "ProofFailed" is the general error code for a failed check that access works.
+        super({ code: reason === "unreachable" ? "Unreachable" : "ProofFailed", ...parts });
         this.name = "LoginFailed";
     }
 }

@@ -7,8 +7,8 @@ import { hostUnreachableError } from "./login-failed";
 import { getCommandState, requestSignal, type CommandState, type ServerFacts } from "./ssh2-internals";
 
 export interface Session {
-    /** Runs a command to completion and buffers its output. @throws LoginFailed if the connection is lost */
-    readonly run: (command: string, options?: RunOptions) => Promise<CompletedCommand>;
+    /** Runs a command to completion, and returns the first 64 KiB of each stream. @throws LoginFailed if the connection is lost */
+    readonly run: (command: string, options?: { readonly input?: string }) => Promise<CompletedCommand>;
     /** Starts a command. Read both of its streams with `readChunks`, or the command never finishes. */
     readonly start: (command: string) => Promise<RunningCommand>;
     readonly sftp: () => Promise<SFTPWrapper>;
@@ -32,13 +32,6 @@ export interface CompletedCommand extends CommandExit {
     readonly stderr: string;
 }
 
-export interface RunOptions {
-    /** The command's standard input. Default: none. */
-    readonly input?: string;
-    /** How many bytes to return from the start of each stream. Default: 64 KiB. */
-    readonly maxOutputBytes?: number;
-}
-
 export interface RunningCommand {
     /** Sends input, and waits until the worker can accept it. Never settles after the command has ended. */
     readonly write: (chunk: Buffer) => Promise<void>;
@@ -59,7 +52,7 @@ export interface Connection extends Pick<Session, "close" | "endSignal" | "getSe
     readonly host: string;
 }
 
-const DEFAULT_MAX_OUTPUT_BYTES = 64 * 1_024;
+const MAX_OUTPUT_BYTES = 64 * 1_024;
 
 export function createSession({ client, host, endSignal, getServerFacts, close }: Connection): Session {
     const openChannel = async <Channel, Wrapped>(
@@ -90,14 +83,10 @@ export function createSession({ client, host, endSignal, getServerFacts, close }
         getServerFacts,
         close,
         start,
-        run: async (command, { input = "", maxOutputBytes = DEFAULT_MAX_OUTPUT_BYTES } = {}) => {
+        run: async (command, { input = "" } = {}) => {
             const { write, endInput, stdout, stderr, ended } = await start(command);
             void write(Buffer.from(input)).then(endInput);
-            const [out, err, exit] = await Promise.all([
-                readPrefix(stdout, maxOutputBytes),
-                readPrefix(stderr, maxOutputBytes),
-                ended,
-            ]);
+            const [out, err, exit] = await Promise.all([readPrefix(stdout), readPrefix(stderr), ended]);
             return { ...exit, stdout: out, stderr: err };
         },
         sftp: () =>
@@ -154,10 +143,10 @@ export function readChunks(stream: Readable): AsyncIterable<Buffer> {
     return stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
 }
 
-/** Drains a stream, and returns its first `maxBytes` bytes as text. */
-async function readPrefix(stream: Readable, maxBytes: number): Promise<string> {
+/** Drains a stream, and returns its start as text. */
+async function readPrefix(stream: Readable): Promise<string> {
     const chunks: Buffer[] = [];
-    let remaining = maxBytes;
+    let remaining = MAX_OUTPUT_BYTES;
     for await (const chunk of readChunks(stream)) {
         if (remaining > 0) chunks.push(chunk.subarray(0, remaining));
         remaining -= chunk.length;

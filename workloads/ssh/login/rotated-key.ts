@@ -1,6 +1,7 @@
 /** Serializes and parses the value of SshKeyRotation's secret: an SSH key pair and the name of the workers' table. */
 import { z } from "zod";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { tryParseJson } from "../../../provider/shared/json";
 
 const rotatedKeySchema = z.object({
     publicKey: z.string().min(1),
@@ -18,12 +19,8 @@ export function serializeRotatedKey(key: RotatedKey): string {
 
 /** @throws PortcullisError `InvalidInput` if the value is not a rotated key. The error never quotes the value. */
 export function parseRotatedKey(value: string | undefined): RotatedKey {
-    try {
-        const parsed = rotatedKeySchema.safeParse(JSON.parse(value ?? ""));
-        if (parsed.success) return parsed.data;
-    } catch {
-        // Discard the error of JSON.parse, which would quote the secret.
-    }
+    const parsed = rotatedKeySchema.safeParse(tryParseJson(value ?? ""));
+    if (parsed.success) return parsed.data;
     throw new PortcullisError({
         code: "InvalidInput",
         problem: "The secret does not contain a rotated SSH key.",

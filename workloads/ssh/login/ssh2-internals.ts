@@ -1,13 +1,21 @@
 /** Wraps the private parts of ssh2 that sessions need. The casts are safe because ssh2's version is pinned. */
-import type { Client, ClientChannel } from "ssh2";
+import type { Client, ClientChannel, ParsedKey } from "ssh2";
 
-interface ClientInternals {
+type Sign = (signedData: Buffer, done: (signature: Buffer) => void) => void;
+
+/** The private parts of ssh2 1.17's client. A test covers them with a real sshd. */
+export interface ClientInternals {
     readonly _remoteVer?: string;
     readonly _protocol: {
         readonly _handlers: { DEBUG?: (protocol: unknown, display: boolean, message: string) => void };
         readonly _packetRW: {
-            readonly write: { readonly allocStart: number; finalize: (packet: Buffer) => Buffer };
+            readonly write: {
+                readonly allocStart: number;
+                readonly alloc: (length: number) => Buffer;
+                finalize: (packet: Buffer) => Buffer;
+            };
         };
+        authPK: (user: string, key: ParsedKey, algorithm?: string, sign?: Sign) => void;
         readonly signal: (this: unknown, channel: number, name: string) => void;
     };
 }

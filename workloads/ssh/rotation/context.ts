@@ -5,7 +5,8 @@ import type { KeyRecord, WorkerRecord } from "../workers/records";
 import type { Records } from "../workers/registry";
 import { awaitAll } from "../lambda/concurrency";
 import { WORKER_STARTUP_MS } from "../workers/instance-events";
-import { planKeys, type KeyPlan } from "./keys";
+import { hasVerifiedKey } from "../workers/worker-state";
+import { isKeyExpired, planKeys, type KeyPlan } from "./keys";
 import { buildMetricsEntry } from "./metrics";
 import { readSecretKey, type SecretKey } from "./secret-keys";
 import type { RotationSettings } from "./settings";
@@ -95,6 +96,18 @@ export function getKeyRecord({ keys }: RotationContext, { publicKey }: SecretKey
     const record = keys.records.find((key) => key.publicKey === publicKey);
     if (record === undefined) throw new Error("a key of the secret was not recorded");
     return record;
+}
+
+export function hasExpired({ deps, settings }: RotationContext, key: KeyRecord): boolean {
+    return isKeyExpired(key, { now: deps.now(), overlapSeconds: settings.overlapSeconds });
+}
+
+/** Lists the running machines on which no test login with the key has succeeded. */
+export function listUnverified(
+    { running, workers, settings }: RotationContext,
+    key: KeyRecord,
+): readonly Machine[] {
+    return running.filter((machine) => !hasVerifiedKey(workers.get(machine.id), machine, key, settings));
 }
 
 /** Writes a worker's record if it has changed, and logs any change of its status or reason. */

@@ -6,9 +6,8 @@ import pLimit from "p-limit";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { Records } from "../workers/registry";
 import { awaitAll } from "../lambda/concurrency";
-import { loadAndRecordContext, loadContext, getKeyRecord, type RotationContext } from "./context";
+import { getKeyRecord, hasExpired, loadAndRecordContext, loadContext, type RotationContext } from "./context";
 import { WORKER_STARTUP_MS, type InstanceChange } from "../workers/instance-events";
-import { isKeyExpired } from "./keys";
 import { syncWorkers } from "./sync-workers";
 import type { RotationSettings } from "./settings";
 import { runRotationStep } from "./steps";
@@ -93,10 +92,9 @@ async function deleteWorkerRecords(
  * Also omits the keys that have expired, although this run's settings still name them as CAs.
  */
 function withRecordedKeys(context: RotationContext, { keys: recorded }: Records): RotationContext {
-    const { keys, current, deps, settings } = context;
-    const times = { now: deps.now(), overlapSeconds: settings.overlapSeconds };
+    const { keys, current } = context;
     const isRecorded = (publicKey: string): boolean =>
-        recorded.some((key) => key.publicKey === publicKey && !isKeyExpired(key, times));
+        recorded.some((key) => key.publicKey === publicKey && !hasExpired(context, key));
     return {
         ...context,
         current: current !== undefined && isRecorded(current.publicKey) ? current : undefined,

@@ -2,13 +2,13 @@
 import type { Records } from "../workers/registry";
 import { awaitAll } from "../lambda/concurrency";
 import { findStrandedWorkers } from "./empty-tag";
-import { isKeyExpired } from "./keys";
 import { syncWorkers, removeStaleKeys } from "./sync-workers";
 import {
-    loadAndRecordContext,
     getKeyRecord,
-    saveWorker,
+    hasExpired,
+    loadAndRecordContext,
     logWorkerMetrics,
+    saveWorker,
     type RotationContext,
 } from "./context";
 import { ensurePendingKey } from "./secret-keys";
@@ -102,15 +102,14 @@ export async function refreshWorkers(context: RotationContext): Promise<void> {
 
 /** Deletes the records of workers that no longer exist, and of expired keys that no worker has any more. */
 export async function pruneRecords(context: RotationContext): Promise<void> {
-    const { deps, machines, workers, keys, settings } = context;
+    const { deps, machines, workers, keys } = context;
     // A worker is stranded if the worker tag changed to one that no machine has, probably a typo. Keep its record.
     const existingIds = new Set([...machines, ...findStrandedWorkers(context)].map(({ id }) => id));
     const goneIds = [...workers.keys()].filter((id) => !existingIds.has(id));
     for (const id of goneIds) workers.delete(id);
     const installedKeys = new Set([...workers.values()].flatMap((worker) => worker.keys ?? []));
-    const times = { now: deps.now(), overlapSeconds: settings.overlapSeconds };
     const obsoleteKeys = keys.records.filter(
-        (record) => isKeyExpired(record, times) && !installedKeys.has(record.publicKey),
+        (record) => hasExpired(context, record) && !installedKeys.has(record.publicKey),
     );
     await awaitAll([...goneIds, ...obsoleteKeys.map(({ id }) => id)].map((id) => deps.registry.remove(id)));
     for (const worker of goneIds) deps.log({ event: "worker-gone", worker });

@@ -6,11 +6,16 @@ import { checkAbsentWorkers } from "./absence";
 import { awaitAll } from "../lambda/concurrency";
 import { planKeys } from "./keys";
 import { syncWorkers } from "./sync-workers";
-import { loadAndRecordContext, getKeyRecord, logWorkerMetrics, type RotationContext } from "./context";
+import {
+    getKeyRecord,
+    listUnverified,
+    loadAndRecordContext,
+    logWorkerMetrics,
+    type RotationContext,
+} from "./context";
 import { ensurePendingKey, readSecretKey, type SecretKey } from "./secret-keys";
 import type { rotationEventSchema, RotationSettings } from "./settings";
 import { isRotationFinished, wasCurrent } from "./versions";
-import { hasVerifiedKey } from "../workers/worker-state";
 import type { FunctionRun } from "./dependencies";
 
 export type StepEvent = z.infer<typeof rotationEventSchema>;
@@ -64,13 +69,9 @@ export async function runRotationStep(
  */
 export async function distributeKey(context: RotationContext, key: SecretKey): Promise<void> {
     const record = getKeyRecord(context, key);
-    const findUnverified = (): RotationContext["running"] =>
-        context.running.filter(
-            (machine) => !hasVerifiedKey(context.workers.get(machine.id), machine, record, context.settings),
-        );
-    await syncWorkers(context, findUnverified(), key);
+    await syncWorkers(context, listUnverified(context, record), key);
     logWorkerMetrics(context);
-    const unverified = findUnverified().map(({ id }) => ({
+    const unverified = listUnverified(context, record).map(({ id }) => ({
         id,
         reason: context.workers.get(id)?.reason ?? "",
     }));

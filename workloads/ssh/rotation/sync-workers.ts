@@ -5,8 +5,7 @@ import type { WorkerLogin } from "../workers/records";
 import type { WorkerReport } from "../workers/worker-report";
 import { awaitAll } from "../lambda/concurrency";
 import { runOnWorkers } from "../workers/commands";
-import { isKeyExpired } from "./keys";
-import { getKeyRecord, saveWorker, type RotationContext } from "./context";
+import { getKeyRecord, hasExpired, saveWorker, type RotationContext } from "./context";
 import type { SecretKey } from "./secret-keys";
 import { findStaleKeys, buildWorkerRecord, type SyncResult } from "../workers/worker-state";
 import type { Machine } from "./dependencies";
@@ -76,8 +75,7 @@ const MAX_KEYS_PER_REMOVAL = 24;
 export async function removeStaleKeys(context: RotationContext, ids: readonly string[]): Promise<void> {
     const { deps, settings, workers } = context;
     if (ids.every((id) => findStaleKeys(workers.get(id)?.keys, context.keys.inUse).length === 0)) return;
-    const times = { now: deps.now(), overlapSeconds: settings.overlapSeconds };
-    const unexpired = (await deps.registry.list()).keys.filter((key) => !isKeyExpired(key, times));
+    const unexpired = (await deps.registry.list()).keys.filter((key) => !hasExpired(context, key));
     const publicKeysInUse = unexpired.map(({ publicKey }) => publicKey);
     const workersByStaleKeys = new Map<string, { remove: readonly string[]; ids: string[] }>();
     for (const id of ids) {

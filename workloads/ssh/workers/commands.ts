@@ -1,5 +1,6 @@
 /** Runs an SSM command on many EC2 machines (workers) concurrently, and reports each result as it arrives. */
 import pLimit from "p-limit";
+import { splitIntoBatches } from "../../../provider/shared/group-by";
 import { isOutputTruncated, parseCommandResult, type CommandResult } from "./command-result";
 import { awaitAll, splitInHalf } from "../lambda/concurrency";
 import type {
@@ -37,9 +38,7 @@ export async function runOnWorkers(
     request: CommandRequest,
     onResult: OnResult,
 ): Promise<void> {
-    const batches = Array.from({ length: Math.ceil(ids.length / MAX_BATCH_SIZE) }, (_, index) =>
-        ids.slice(index * MAX_BATCH_SIZE, (index + 1) * MAX_BATCH_SIZE),
-    );
+    const batches = splitIntoBatches(ids, MAX_BATCH_SIZE);
     await awaitAll(
         batches.map((batch) => runBatch(lambdaRun, batch, request, onResult, MAX_DENIED_ATTEMPTS)),
     );

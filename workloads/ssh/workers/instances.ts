@@ -6,6 +6,7 @@ import {
     type Filter,
     type Instance,
 } from "@aws-sdk/client-ec2";
+import { splitIntoBatches } from "../../../provider/shared/group-by";
 import type { WorkerTag } from "../rotation/settings";
 
 /** Both methods also return terminated instances, which EC2 lists for about an hour. */
@@ -30,9 +31,9 @@ export function createInstanceLister(config: EC2ClientConfig): InstanceLister {
         listByTag: (tag) => list([toTagFilter(tag)]),
         async listByIds(ids, tag) {
             const instances: Instance[] = [];
-            for (let start = 0; start < ids.length; start += IDS_PER_CALL) {
+            for (const batch of splitIntoBatches(ids, IDS_PER_CALL)) {
                 // Use a filter, because one unknown ID in `InstanceIds` fails the entire call.
-                const idFilter = { Name: "instance-id", Values: ids.slice(start, start + IDS_PER_CALL) };
+                const idFilter = { Name: "instance-id", Values: batch };
                 const filters = tag === undefined ? [idFilter] : [idFilter, toTagFilter(tag)];
                 instances.push(...(await list(filters)));
             }

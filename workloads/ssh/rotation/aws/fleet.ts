@@ -13,6 +13,7 @@ import {
     type InstanceInformation,
     type InstanceInformationStringFilter,
 } from "@aws-sdk/client-ssm";
+import { splitIntoBatches } from "../../../../provider/shared/group-by";
 import { isTerminated, createInstanceLister } from "../../workers/instances";
 import type { RotationSettings } from "../settings";
 import type { CommandInvocation, Fleet, Machine, CommandRequest, RefusedCommand } from "../dependencies";
@@ -63,9 +64,7 @@ export function createAwsFleet({ address }: Pick<RotationSettings, "address">): 
             const instances = await ec2.listByTag(tag);
             // Query by ID, because SSM documents its tag filter only for machines outside EC2.
             const runningIds = instances.filter(isRunning).flatMap(({ InstanceId }) => InstanceId ?? []);
-            const chunks = Array.from({ length: Math.ceil(runningIds.length / PAGE_SIZE) }, (_, index) =>
-                describeByIds(runningIds.slice(index * PAGE_SIZE, (index + 1) * PAGE_SIZE)),
-            );
+            const chunks = splitIntoBatches(runningIds, PAGE_SIZE).map(describeByIds);
             const online = (await Promise.all(chunks)).flat().filter(isOnline);
             const machines = [
                 ...toEc2Machines(instances, new Set(online.map(({ InstanceId }) => InstanceId)), address),
