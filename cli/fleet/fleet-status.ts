@@ -1,5 +1,6 @@
 /** Runs `portcullis fleet status`, which exports the state of each account's stack and reports on all of them. */
 import { availableParallelism } from "node:os";
+import pLimit from "p-limit";
 import { parseStateDetails } from "../../provider/engine/exported-state";
 import { PortcullisError } from "../../provider/shared/errors";
 import { toShortLine } from "../../provider/shared/text/one-line";
@@ -31,14 +32,8 @@ export async function runFleetStatus(file: string, flags: FleetStatusFlags): Pro
     const accounts = sortBy(selectAccounts(fleet.accounts, flags.only), ({ name }) => [name]);
     // Check the project, but do not load its program.
     if (fleet.source.workDir !== undefined) await openProject({ workDir: fleet.source.workDir });
-    const reports: StackReport[] = [];
-    // All workers take their accounts from this one iterator.
-    const queue = accounts.entries();
-    const work = async (): Promise<void> => {
-        for (const [index, account] of queue) reports[index] = await assessAccount(fleet, account, period);
-    };
-    const parallel = flags.parallel ?? fleet.rollout.parallel ?? availableParallelism();
-    await Promise.all(Array.from({ length: Math.min(parallel, accounts.length) }, work));
+    const limit = pLimit(flags.parallel ?? fleet.rollout.parallel ?? availableParallelism());
+    const reports = await limit.map(accounts, (account) => assessAccount(fleet, account, period));
     printReports(reports, flags, {
         json: { state: findWorstState(reports), accounts: reports },
         formatText: () => formatFleetReport(reports, flags),

@@ -68,32 +68,24 @@ export function formatPreviewComment(request: Preview): string {
     const listWarnings = (kind: "CAUTION" | "WARNING") =>
         preview.warnings
             .filter(([, mark]) => (mark?.openToStrangers ? "CAUTION" : "WARNING") === kind)
-            .map(
-                ([text]) =>
-                    () =>
-                        formatAlert(kind, undefined, text),
-            );
-    // Each block is a function, so that blocks beyond the length limit are never formatted.
+            .map(([text]) => formatAlert(kind, undefined, text));
     const messages = [
-        ...formatProblem(preview, verdict).map((text) => () => text),
-        ...preview.refusals.map(
-            ({ resource, reason }) =>
-                () =>
-                    formatAlert("CAUTION", resource && formatInlineCode(resource), reason),
+        ...formatProblem(preview, verdict),
+        ...preview.refusals.map(({ resource, reason }) =>
+            formatAlert("CAUTION", resource && formatInlineCode(resource), reason),
         ),
         ...listWarnings("CAUTION"),
         ...preview.removedGates.map(
             ({ type, name, effect }) =>
-                () =>
-                    `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`,
+                `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`,
         ),
-        ...preview.violations.map((violation) => () => formatViolation(violation)),
-        ...preview.errors.map((error) => () => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
+        ...preview.violations.map(formatViolation),
+        ...preview.errors.map((error) => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
         ...listWarnings("WARNING"),
     ];
     // The tables have their own share of the comment, so that no number of messages crowds them out.
-    const tables = fitTables(preview.tables, MAX_TABLES_LENGTH).map(
-        (table) => () => formatCodeBlock(table, "diff"),
+    const tables = fitTables(preview.tables, MAX_TABLES_LENGTH).map((table) =>
+        formatCodeBlock(table, "diff"),
     );
     const outputs = formatCodeBlock(truncate(`Outputs:\n${preview.outputs}`, MAX_LENGTH / 12));
     const tablesText =
@@ -107,7 +99,7 @@ export function formatPreviewComment(request: Preview): string {
         appendBlocksThatFit(heading, messages, MAX_LENGTH - tablesText.length) + tablesText;
     const mainText = appendBlocksThatFit(
         textAboveSummary,
-        summary === "" ? [] : [() => summary],
+        summary === "" ? [] : [summary],
         MAX_LENGTH + 1_000,
     );
     const remainingLength = MAX_LENGTH - mainText.length;
@@ -155,10 +147,9 @@ function hasNothingToReport({ complete }: Verdict, preview: PreviewOutput): bool
 }
 
 /** Appends whole blocks until the length limit. A truncated block would lose the backticks that escape its text. */
-function appendBlocksThatFit(heading: string, blocks: readonly (() => string)[], maxLength: number): string {
+function appendBlocksThatFit(heading: string, blocks: readonly string[], maxLength: number): string {
     let text = heading;
-    for (const [index, format] of blocks.entries()) {
-        const block = format();
+    for (const [index, block] of blocks.entries()) {
         if (text.length + block.length > maxLength) {
             return `${text}\n\nThere are ${blocks.length - index} more messages in the log of the workflow's run.`;
         }

@@ -33,9 +33,6 @@ export function createResourceHandlers(
     resolveResource: (urn: string) => Promise<ResolvedResource>,
     onDeclared?: (urn: string) => Promise<void>,
 ): Readonly<Record<string, UntypedHandleCall>> {
-    /** Awaits a create, update or delete within the resource's `customTimeouts`. */
-    const awaitChange = <T>(request: { getTimeout(): number }, operation: Promise<T>): Promise<T> =>
-        withTimeout(request.getTimeout(), operation);
     return {
         check: unaryHandler(async (request: messages.CheckRequest) => {
             const { declaration, provider, label } = await resolveResource(request.getUrn());
@@ -83,8 +80,8 @@ export function createResourceHandlers(
                 const planned = { ...markOutputsUnknown(declaration.outputs, values), ...values };
                 return response.setProperties(encode(planned, declaration, secrets));
             }
-            const { id, outs } = await withSecretsInPartialState(declaration, secrets, () =>
-                awaitChange(request, provider.create({ ...values })),
+            const { id, outs } = await withTimeout(request, provider.create({ ...values })).catch(
+                markPartialState(declaration, secrets),
             );
             return response.setId(id).setProperties(encode(outs, declaration, secrets));
         }),
@@ -129,16 +126,17 @@ export function createResourceHandlers(
                 };
                 return response.setProperties(encode(planned, declaration, inputs.secrets));
             }
-            const { outs } = await withSecretsInPartialState(declaration, inputs.secrets, () =>
-                awaitChange(request, provider.update(id, { ...state.values }, { ...inputs.values })),
-            );
+            const { outs } = await withTimeout(
+                request,
+                provider.update(id, { ...state.values }, { ...inputs.values }),
+            ).catch(markPartialState(declaration, inputs.secrets));
             return response.setProperties(encode(outs, declaration, inputs.secrets));
         }),
 
         delete: unaryHandler(async (request: messages.DeleteRequest) => {
             const { provider } = await resolveResource(request.getUrn());
             const state = decode(request.getProperties());
-            await awaitChange(request, provider.delete(request.getId(), { ...state.values }));
+            await withTimeout(request, provider.delete(request.getId(), { ...state.values }));
             return new Empty();
         }),
     };
@@ -161,8 +159,9 @@ export function getTypeDeclaration(token: string): TypeDeclaration {
     throw new Error(`This version of pulumi-portcullis has no resource "${token}".`);
 }
 
-/** Rejects if the operation exceeds the timeout, which Pulumi leaves to providers to enforce. 0 means no timeout. */
-function withTimeout<T>(seconds: number, operation: Promise<T>): Promise<T> {
+/** Rejects if the operation exceeds `customTimeouts`, which Pulumi leaves to providers to enforce. 0 means no timeout. */
+function withTimeout<T>(request: { getTimeout(): number }, operation: Promise<T>): Promise<T> {
+    const seconds = request.getTimeout();
     if (seconds === 0) return operation;
     const timeout = sleep(seconds * 1_000, undefined, { ref: false }).then(() => {
         throw new Error(
@@ -193,19 +192,14 @@ function markOutputsUnknown(outputs: readonly string[], inputs: PropertyMap): Pr
     );
 }
 
-/** Runs a create or update. If its error carries partial state for the engine to store, marks that state's secrets. */
-async function withSecretsInPartialState<T>(
-    declaration: TypeDeclaration,
-    secrets: Iterable<string>,
-    operation: () => Promise<T>,
-): Promise<T> {
-    try {
-        return await operation();
-    } catch (error) {
-        if (error instanceof Error && "properties" in error) {
-            const properties = error.properties as PropertyMap;
-            error.properties = wrapSecrets(properties, [...declaration.secrets, ...secrets]);
-        }
+/** If the error of a create or an update carries partial state for the engine to store, marks that state's secrets. */
+function markPartialState(declaration: TypeDeclaration, secrets: Iterable<string>) {
+    return (error: unknown): never => {
+        if (error instanceof Error && "properties" in error)
+            error.properties = wrapSecrets(error.properties as PropertyMap, [
+                ...declaration.secrets,
+                ...secrets,
+            ]);
         throw error;
-    }
+    };
 }

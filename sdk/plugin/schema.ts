@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PLUGIN_SETTINGS } from "../../provider/engine/plugin-settings";
+import { mapValues } from "../../provider/shared/group-by";
 
 // package.json and schema.json are cast without validation. Both ship with this package and are covered by tests, and
 // loading a validation library would add 10% to the plugin's startup time.
@@ -62,24 +63,19 @@ export function findTypeProperties({ types }: Schema, { $ref }: TypeSpec): Prope
  * outputs for every argument. The plugin awaits those outputs before it constructs a component.
  */
 export function buildServedSchema(): string {
-    const configVariables = Object.fromEntries(
-        Object.entries(PLUGIN_SETTINGS).map(([name, { description, secret }]) => [
-            name,
-            { type: "string", description, ...(secret && { secret }) },
-        ]),
-    );
+    const configVariables = mapValues(PLUGIN_SETTINGS, ({ description, secret }) => ({
+        type: "string",
+        description,
+        ...(secret && { secret }),
+    }));
     const { resources, ...otherFields } = readGeneratedSchema();
     const servedSchema = {
         ...otherFields,
         version: VERSION,
-        resources: Object.fromEntries(
-            Object.entries(resources).map(([type, resource]) => {
-                const extraInputs =
-                    resource.isComponent === true ? { [WHEN_SIGNED]: whenSignedProperty } : {};
-                const inputProperties = { ...resource.inputProperties, ...extraInputs };
-                return [type, { ...resource, inputProperties }];
-            }),
-        ),
+        resources: mapValues(resources, (resource) => {
+            const extraInputs = resource.isComponent === true ? { [WHEN_SIGNED]: whenSignedProperty } : {};
+            return { ...resource, inputProperties: { ...resource.inputProperties, ...extraInputs } };
+        }),
         config: { variables: configVariables },
         provider: { inputProperties: configVariables },
     };

@@ -1,5 +1,6 @@
 /** Converts properties to and from Pulumi's wire format, which wraps secrets, outputs and resources in envelopes. */
 import { UNKNOWN_STRING } from "../../provider/engine/unknown-sentinels";
+import { mapValues } from "../../provider/shared/group-by";
 
 export type PropertyMap = Readonly<Record<string, unknown>>;
 
@@ -49,10 +50,6 @@ function unwrapValue(value: unknown, onSecret: () => void): unknown {
 export function containsOutput(value: unknown): boolean {
     if (typeof value !== "object" || value === null) return false;
     return Reflect.get(value, ENVELOPE_KEY) === OUTPUT || Object.values(value).some(containsOutput);
-}
-
-function mapValues(record: PropertyMap, convert: (value: unknown, name: string) => unknown): PropertyMap {
-    return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, convert(value, name)]));
 }
 
 /** Wraps the properties named in `secrets` as secrets, which the engine encrypts, and omits undefined properties. */

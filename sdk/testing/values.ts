@@ -1,11 +1,12 @@
 /** Converts between plain values and the form in which Pulumi's SDK passes secrets and unknown values. */
 import * as pulumi from "@pulumi/pulumi";
+import { mapValues } from "../../provider/shared/group-by";
 
 export type Properties = Readonly<Record<string, unknown>>;
 
 /** Returns the properties with all secrets in plaintext. Resources and assets stay as they are. */
 export function revealSecrets(properties: Properties): Record<string, unknown> {
-    return Object.fromEntries(Object.entries(properties).map(([name, value]) => [name, reveal(value)]));
+    return mapValues(properties, reveal);
 }
 
 function reveal(value: unknown): unknown {
@@ -17,27 +18,21 @@ function reveal(value: unknown): unknown {
 /** Marks the outputs that are secret inputs or are listed in `names`, as Pulumi's engine does. */
 export function markSecrets(outputs: Properties, inputs: Properties, names: readonly string[]): Properties {
     const { isRpcSecret, specialSigKey, specialSecretSig } = pulumi.runtime;
-    return Object.fromEntries(
-        Object.entries(outputs).map(([name, value]) => {
-            const isSecret = names.includes(name) || isRpcSecret(inputs[name]);
-            const needsMark = isSecret && value !== undefined && !isRpcSecret(value);
-            return [name, needsMark ? { [specialSigKey]: specialSecretSig, value } : value];
-        }),
-    );
+    return mapValues(outputs, (value, name) => {
+        const isSecret = names.includes(name) || isRpcSecret(inputs[name]);
+        const needsMark = isSecret && value !== undefined && !isRpcSecret(value);
+        return needsMark ? { [specialSigKey]: specialSecretSig, value } : value;
+    });
 }
 
 /** Replaces each `pulumi.unknown` with the sentinel that providers get. */
 export function encodeUnknowns(properties: Properties): Properties {
-    return asProperties(
-        mapLeaves(properties, (leaf) => (pulumi.isUnknown(leaf) ? pulumi.runtime.unknownValue : leaf)),
-    );
+    return mapLeaves(properties, (leaf) => (pulumi.isUnknown(leaf) ? pulumi.runtime.unknownValue : leaf));
 }
 
 /** Replaces each sentinel with `pulumi.unknown`. */
 export function decodeUnknowns(properties: Properties): Properties {
-    return asProperties(
-        mapLeaves(properties, (leaf) => (leaf === pulumi.runtime.unknownValue ? pulumi.unknown : leaf)),
-    );
+    return mapLeaves(properties, (leaf) => (leaf === pulumi.runtime.unknownValue ? pulumi.unknown : leaf));
 }
 
 /** Returns the properties as the engine gets them. The SDK awaits every single value, so plain data bypasses it. */
@@ -53,10 +48,12 @@ function isJson(value: unknown): boolean {
     return value === null || ["string", "number", "boolean"].includes(typeof value);
 }
 
-function mapLeaves(value: unknown, convert: (leaf: unknown) => unknown): unknown {
-    if (Array.isArray(value)) return value.map((item) => mapLeaves(item, convert));
-    if (!isPlainObject(value)) return convert(value);
-    return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, mapLeaves(part, convert)]));
+function mapLeaves(properties: Properties, convert: (leaf: unknown) => unknown): Properties {
+    const visit = (value: unknown): unknown => {
+        if (Array.isArray(value)) return value.map(visit);
+        return isPlainObject(value) ? mapValues(value, visit) : convert(value);
+    };
+    return mapValues(properties, visit);
 }
 
 /** Returns the value if it is a plain object, and an empty object otherwise. */

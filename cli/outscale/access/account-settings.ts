@@ -28,24 +28,16 @@ export async function resolveAccountSettings(
         const defaultProfile = await findDeployedProfile(flags, states, (api) => api.withoutRetries());
         return loadSettings({ ...flags, defaultProfile });
     } catch (error) {
+        if (!(error instanceof PortcullisError)) throw error;
+        const { code, problem, property } = error;
         if (error instanceof AmbiguousProfile) {
             const remedy = `Name the profile, for example with --profile ${error.example}.`;
-            throw new PortcullisError({
-                code: error.code,
-                property: "--profile",
-                problem: error.problem,
-                remedy,
-            });
+            throw new PortcullisError({ code, property: "--profile", problem, remedy });
         }
         // The remedy for missing keys mentions a stack's configuration, which a command does not have.
-        if (!(error instanceof PortcullisError) || error.property !== "accessKeyId") throw error;
-        throw new PortcullisError({
-            code: error.code,
-            property: error.property,
-            problem: error.problem,
-            remedy:
-                "Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or name a profile of ~/.osc/config.json that has access_key and " +
-                "secret_key (--profile).",
-        });
+        if (property !== "accessKeyId") throw error;
+        const remedy =
+            "Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or name a profile of ~/.osc/config.json that has access_key and secret_key (--profile).";
+        throw new PortcullisError({ code, property, problem, remedy });
     }
 }

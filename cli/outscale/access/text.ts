@@ -63,7 +63,12 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
     ]);
     const { recentCalls } = report;
     const notes = [...report.notes, ...(recentCalls ? [CALL_LOG_NOTE] : [])].map((note) => ["-", note]);
-    const callerRows = recentCalls && buildCallerRows(recentCalls, formatIds, limits.names);
+    const callerRows =
+        recentCalls &&
+        buildCallerRows(recentCalls, formatIds, limits.names).map(([label, text]) => [
+            paintVerdict(label),
+            text,
+        ]);
     // Without identities, "nobody would lose access" would seem to speak of the callers in the log.
     const isCallsOnly = recentCalls !== undefined && report.identities.length === 0;
     const sections = [
@@ -73,14 +78,7 @@ export function renderReport(report: AccessReport, options: TextOptions = {}): s
             width,
         ),
         ...(summary.length === 0 ? [] : [renderTable("SUMMARY", summary)]),
-        ...(callerRows
-            ? [
-                  renderTable(
-                      "RECENT CALLS",
-                      callerRows.map(([label, text]) => [paintVerdict(label), text]),
-                  ),
-              ]
-            : []),
+        ...(callerRows ? [renderTable("RECENT CALLS", callerRows)] : []),
         ...(isCallsOnly ? [] : [renderTable("IDENTITIES", buildIdentityRows(report, context))]),
         ...buildCertificateTables(report, context).map(([title, rows]) => renderTable(title, rows)),
         renderSection("ACCESS RULES", renderRules(report, context)),
@@ -287,13 +285,9 @@ function formatLosses(losses: readonly Loss[], limits: Limits): string {
 }
 
 function formatKeyRemoval(key: KeyReport): string {
-    const parts = [
-        ...(key.isUsable ? [] : ["no effect: the key is not usable"]),
-        ...(key.isLastUsable ? [`the ${formatOwner(key)} would have no usable key left`] : []),
-        ...(key.isUsable && !key.isLastUsable ? [`the ${formatOwner(key)} has another usable key`] : []),
-        ...(key.isCalling ? ["this command uses it"] : []),
-    ];
-    return parts.join("; ");
+    const left = key.isLastUsable ? "would have no usable key left" : "has another usable key";
+    const effect = key.isUsable ? `the ${formatOwner(key)} ${left}` : "no effect: the key is not usable";
+    return key.isCalling ? `${effect}; this command uses it` : effect;
 }
 
 /** Describes the trusted session, an OUTSCALE mode in which most calls need no client certificate. */

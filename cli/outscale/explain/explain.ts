@@ -106,6 +106,14 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
     };
 }
 
+/** Adds a placeholder for each other CA that the rules name, so that it does not look deleted. */
+export function addPlaceholderCas(known: readonly Ca[], rules: readonly ApiRule[]): readonly Ca[] {
+    const ids = [...new Set(rules.flatMap(({ CaIds }) => CaIds))].filter(
+        (id) => !known.some(({ CaId }) => CaId === id),
+    );
+    return [...known, ...ids.map((CaId) => ({ CaId, CaFingerprint: "", Description: "" }))];
+}
+
 function findRulesNamingCa(rules: readonly AccessRule[], caId: string): readonly string[] {
     return rules.filter(({ authorities }) => authorities.some(({ id }) => id === caId)).map(({ id }) => id);
 }

@@ -1,13 +1,12 @@
 /** Reads everything that determines access from a live OUTSCALE account, without changing anything. */
-import { listVisibleKeys, type OwnedKey } from "../../../provider/outscale/access-key/account-keys";
-import type { ApiAccessRule, Ca } from "../../../provider/outscale/api/calls";
+import { listVisibleKeys } from "../../../provider/outscale/access-key/account-keys";
 import type { OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";
 import { isRealAccountId } from "../../../provider/outscale/binding/verify-account";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { OutscaleSettings } from "../../../provider/outscale/settings";
-import type { AccountSnapshot } from "./explain";
+import { addPlaceholderCas, type AccountSnapshot } from "./explain";
 
 /** Reads the rules, CAs, policy and access keys. The rules must be readable; any other denied read adds a note. */
 export async function readAccount(
@@ -15,23 +14,23 @@ export async function readAccount(
     { endpoint, region, accessKey }: Pick<OutscaleSettings, "endpoint" | "region" | "accessKey">,
 ): Promise<AccountSnapshot> {
     const { ApiAccessRules: rules } = await api.call("ReadApiAccessRules", {});
-    const cas = await readIfPermitted("The CAs", async () => {
-        const { Cas } = await api.call("ReadCas", {});
-        return { value: Cas, notes: [] };
-    });
-    const policy = await readIfPermitted("The API access policy", async () => {
-        const { ApiAccessPolicy } = await api.call("ReadApiAccessPolicy", {});
-        return { value: ApiAccessPolicy, notes: [] };
-    });
-    const keys = await readIfPermitted("The access keys", () => readKeys(api));
+    const notes: string[] = [];
+    const cas = await readIfPermitted("The CAs", api.call("ReadCas", {}), notes);
+    const policy = await readIfPermitted("The API access policy", api.call("ReadApiAccessPolicy", {}), notes);
+    const visible = await readIfPermitted("The access keys", listVisibleKeys(api), notes);
+    // Only a user of EIM, OUTSCALE's IAM, is named as the caller.
+    if (visible?.caller !== undefined)
+        notes.push(
+            `The root user's access keys are not shown: the caller is the EIM user ${visible.caller}. Use an access key of the root user to see them.`,
+        );
     return {
         source: { kind: "account", endpoint, region },
         rules,
-        cas: cas.value ?? buildPlaceholderCas(rules),
-        policy: policy.value,
-        keys: keys.value,
+        cas: cas?.Cas ?? addPlaceholderCas([], rules),
+        policy: policy?.ApiAccessPolicy,
+        keys: visible?.keys,
         callingKey: accessKey,
-        notes: [...cas.notes, ...policy.notes, ...keys.notes],
+        notes,
     };
 }
 
@@ -45,10 +44,8 @@ export async function verifySameAccount(api: OutscaleApi, resourceOutputs: reado
         .filter((id) => typeof id === "string")
         .filter(isRealAccountId);
     if (recordedIds.length === 0) return;
-    const { value: liveId } = await readIfPermitted("The account's id", async () => {
-        const { Accounts } = await api.call("ReadAccounts", {});
-        return { value: Accounts[0]?.AccountId, notes: [] };
-    });
+    const account = await readIfPermitted("The account's id", api.call("ReadAccounts", {}), []);
+    const liveId = account?.Accounts[0]?.AccountId;
     if (liveId === undefined || recordedIds.includes(liveId)) return;
     throw new PortcullisError({
         code: "InvalidConfiguration",
@@ -68,10 +65,9 @@ export async function checkStateAccount(
     await verifySameAccount(api, resourceOutputs);
     const ids = new Set(resourceOutputs.flatMap((outputs) => extractAccountEvidence(outputs).objectIds));
     if (ids.size === 0) return [];
-    const { value: rules, notes } = await readIfPermitted("The account's rules", async () => {
-        const { ApiAccessRules } = await api.call("ReadApiAccessRules", {});
-        return { value: ApiAccessRules, notes: [] };
-    });
+    const notes: string[] = [];
+    const answer = await readIfPermitted("The account's rules", api.call("ReadApiAccessRules", {}), notes);
+    const rules = answer?.ApiAccessRules;
     if (rules === undefined) return notes;
     if (rules.some((rule) => [rule.ApiAccessRuleId, ...rule.CaIds].some((id) => ids.has(id)))) return [];
     return [
@@ -80,34 +76,17 @@ export async function checkStateAccount(
     ];
 }
 
-/** Returns a placeholder for each CA that the rules name, for callers that may not read the CAs. */
-function buildPlaceholderCas(rules: readonly ApiAccessRule[]): readonly Ca[] {
-    const ids = new Set(rules.flatMap(({ CaIds }) => CaIds));
-    return [...ids].map((CaId) => ({ CaId, CaFingerprint: "", Description: "" }));
-}
-
-interface ReadResult<T> {
-    readonly value: T;
-    readonly notes: readonly string[];
-}
-
-/** Runs `read`, and turns a permission error into a note for the report. Other errors are thrown. */
+/** Turns a permission error into one of the report's notes. Other errors are thrown. */
 async function readIfPermitted<T>(
     subject: string,
-    read: () => Promise<ReadResult<T>>,
-): Promise<ReadResult<T | undefined>> {
+    read: Promise<T>,
+    notes: string[],
+): Promise<T | undefined> {
     try {
-        return await read();
+        return await read;
     } catch (error) {
         if (!isPermissionDenied(error)) throw error;
-        return { value: undefined, notes: [`${subject} could not be read: ${error.message}`] };
+        notes.push(`${subject} could not be read: ${error.message}`);
+        return undefined;
     }
-}
-
-async function readKeys(api: OutscaleApi): Promise<ReadResult<readonly OwnedKey[]>> {
-    const { keys, caller: eimUserName } = await listVisibleKeys(api);
-    // `eimUserName` is undefined if the caller is the root user. EIM is OUTSCALE's IAM.
-    if (eimUserName === undefined) return { value: keys, notes: [] };
-    const note = `The root user's access keys are not shown: the caller is the EIM user ${eimUserName}.`;
-    return { value: keys, notes: [`${note} Use an access key of the root user to see them.`] };
 }

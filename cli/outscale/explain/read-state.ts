@@ -14,14 +14,13 @@ import type { ApiRule } from "../../../provider/outscale/lockout/account-access"
 import { apiAccessRule } from "../../../provider/outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "../../../provider/outscale/rule/api-access-rule-record";
 import { toApiRule, recordedRuleSchema } from "../../../provider/outscale/rule/recorded-rule";
-import type { Ca } from "../../../provider/outscale/api/objects";
 import { ca } from "../../../provider/outscale/ca/ca";
 import type { ProtectedIdentity } from "../../../provider/outscale/lockout/protection";
 import { retiredApiAccessRule } from "../../../provider/outscale/rule/retired-api-access-rule";
 import { identitySchema } from "../../../provider/outscale/schemas";
 import { storedCertificates } from "../../../provider/outscale/stored-certificates";
 import { listStoredKeys } from "../../../provider/outscale/stored-access/key-gate";
-import type { AccountSnapshot, AccessQuery } from "./explain";
+import { addPlaceholderCas, type AccessQuery, type AccountSnapshot } from "./explain";
 import { extractPolicy } from "./state-policy";
 
 /** The account as the state describes it, with the identities and CA certificates that the state contains. */
@@ -36,25 +35,34 @@ const SHOW_SECRETS_REMEDY = "Export the state with `pulumi stack export --show-s
 /** Throws if the state has no OUTSCALE resource, or an unreadable rule. `file` names the state in messages. */
 export function readState(state: ExportedState, file: string): StateAccess {
     const resources = state.resources.filter(isOutscaleResource);
-    if (resources.length === 0) throw noOutscaleResourcesError(file);
-    const authorities = resources.filter(hasType(ca.token)).map(parseAuthority);
+    if (resources.length === 0)
+        throw new PortcullisError({
+            code: "InvalidInput",
+            property: file,
+            problem: `${file} contains no resource of an OUTSCALE account.`,
+            remedy: "Export the stack that declares the account's access rules.",
+        });
+    const authorities = resources
+        .filter(hasType(ca.token))
+        .map((resource) => ({ name: resource.name, ...parseOutputs(authoritySchema, resource) }));
+    const cas = authorities.map(({ caId, fingerprint, description }) => ({
+        CaId: caId,
+        CaFingerprint: fingerprint,
+        Description: description,
+    }));
     const rules = extractRules(resources);
-    const authorityPems = authorities.flatMap((entry) => (entry.pem === undefined ? [] : [entry.pem]));
-    const protectedIdentities = extractIdentities(resources);
-    const skipWarnings = [
-        ...authorities
-            .filter(({ pem }) => pem === undefined)
-            .map(({ name }) => describeEncrypted(`The certificate of the CA ${name}`)),
-        ...protectedIdentities.unread,
-    ];
+    const { identities, unread } = extractIdentities(resources);
+    const encrypted = authorities
+        .filter(({ caPem }) => caPem === undefined)
+        .map(({ name }) => describeEncrypted(`The certificate of the CA ${name}`));
     return {
-        identities: protectedIdentities.identities,
-        authorityPems,
-        unread: skipWarnings,
+        identities,
+        authorityPems: authorities.flatMap(({ caPem }) => caPem ?? []),
+        unread: [...encrypted, ...unread],
         snapshot: {
             source: { kind: "state", file, stack: state.stack ?? null },
             rules,
-            cas: [...authorities.map(({ record: apiCa }) => apiCa), ...buildUnmanagedCas(rules, authorities)],
+            cas: addPlaceholderCas(cas, rules),
             // A key that cannot be read is skipped: keys do not affect whom a rule admits.
             keys: listStoredKeys(resources)?.keys.map(({ key }) => key),
             policy: extractPolicy(resources),
@@ -89,38 +97,13 @@ function describePendingDeletion({ name, type }: ExportedResource): string {
     return `${name} (${type.slice(type.lastIndexOf(":") + 1)}) was replaced, and the next deployment will delete it. Until then it is included.`;
 }
 
-interface StateAuthority {
-    readonly name: string;
-    /** The CA in the format of the OUTSCALE API. */
-    readonly record: Ca;
-    /** Absent if the certificate is encrypted in the state. */
-    readonly pem?: string | undefined;
-}
-
 const authoritySchema = z.object({
     caId: z.string(),
     fingerprint: z.string(),
     description: z.string().catch(""),
+    /** Absent if the certificate is encrypted in the state. */
     caPem: z.string().optional().catch(undefined),
 });
-
-function parseAuthority(resource: ExportedResource): StateAuthority {
-    const { caId, fingerprint, description, caPem } = parseOutputs(authoritySchema, resource);
-    return {
-        name: resource.name,
-        pem: caPem,
-        record: { CaId: caId, CaFingerprint: fingerprint, Description: description },
-    };
-}
-
-/** Returns placeholders for CAs that rules name but this program did not create, so that they do not look deleted. */
-function buildUnmanagedCas(rules: readonly ApiRule[], authorities: readonly StateAuthority[]): readonly Ca[] {
-    const managedIds = new Set(authorities.map(({ record: apiCa }) => apiCa.CaId));
-    const referencedIds = new Set(rules.flatMap(({ CaIds }) => CaIds));
-    return [...referencedIds]
-        .filter((id) => !managedIds.has(id))
-        .map((CaId) => ({ CaId, CaFingerprint: "", Description: "" }));
-}
 
 const ruleSchema = z.object({ ...recordedRuleSchema.shape, description: z.string().default("") });
 // An ApiAccessRuleRecord resource looks up a rule that the account already had, and stores the rule in `found`.
@@ -206,13 +189,4 @@ function withUniqueNames(identities: readonly ProtectedIdentity[]): readonly Pro
 function formatEntryName(entry: unknown): string {
     const isNamed = typeof entry === "object" && entry !== null && "name" in entry;
     return isNamed && typeof entry.name === "string" ? JSON.stringify(entry.name) : "without a readable name";
-}
-
-function noOutscaleResourcesError(file: string): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidInput",
-        property: file,
-        problem: `${file} contains no resource of an OUTSCALE account.`,
-        remedy: "Export the stack that declares the account's access rules.",
-    });
 }

@@ -1,5 +1,5 @@
 /** Parses the paths of `ssh copy`: `path` is local, `:path` is on all remote machines (workers), `<id>:path` on one. */
-import { PortcullisError } from "../../../provider/shared/errors";
+import { invalidInput } from "../../../provider/shared/errors";
 
 interface CopyPath {
     readonly path: string;
@@ -28,18 +28,24 @@ export function parseCopyPlan(texts: readonly string[]): CopyPlan {
     const target = paths.at(-1);
     const sources = paths.slice(0, -1);
     if (target === undefined || sources.length === 0)
-        throw usageError("A copy needs a source and a target.", "Write `copy <secret> file :folder/`.");
+        throw invalidInput(
+            undefined,
+            "A copy needs a source and a target.",
+            "Write `copy <secret> file :folder/`.",
+        );
     const sourceWorkers = new Set(sources.map(({ worker }) => worker));
     const isDownload = target.worker === undefined;
     // Every source must be on the opposite side from the target: remote for a download, local for an upload.
     if (sources.some(({ worker }) => (worker === undefined) === isDownload)) {
-        throw usageError(
+        throw invalidInput(
+            undefined,
             `A source and the target are both ${isDownload ? "local" : "on workers"}.`,
             "Use `:path` or `<worker>:path` for the workers, either as sources or as the target.",
         );
     }
     if (sourceWorkers.size > 1)
-        throw usageError(
+        throw invalidInput(
+            undefined,
             "The sources are on several workers.",
             "Copy from one worker at a time, or from all workers with `:path`.",
         );
@@ -50,8 +56,4 @@ export function parseCopyPlan(texts: readonly string[]): CopyPlan {
         target: target.path,
         ...(worker !== undefined && worker !== "" && { worker }),
     };
-}
-
-function usageError(problem: string, remedy: string): PortcullisError {
-    return new PortcullisError({ code: "InvalidInput", problem, remedy });
 }

@@ -1,5 +1,6 @@
 /** Answers lookups of networks and hosted zones: as the program declared them, or else with values that fit. */
-import { asList, asProperties, asText, type Properties } from "../values";
+import { asList, asText, type Properties } from "../values";
+import { readFilter } from "./aws";
 import { deriveHex } from "./mocked-resource";
 
 const ZONE_LETTERS = "abcdefghijklmnopqrstuvwxyz";
@@ -91,8 +92,4 @@ export class MockNetwork {
             return { zoneId: zoneId ?? `Z${deriveHex(asText(name) ?? "", 13).toUpperCase()}` };
         return { zoneId: id, name: zone.name, privateZone: asList(zone.vpcs).length > 0 };
     }
-}
-
-function readFilter({ filters }: Properties, name: string): readonly unknown[] {
-    return asList(asProperties(asList(filters).find((item) => asProperties(item).name === name)).values);
 }

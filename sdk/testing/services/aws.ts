@@ -137,19 +137,20 @@ export function callAws(token: string, inputs: Properties, region: string): Prop
 }
 
 /** Describes an image that matches the lookup's filters. */
-function describeImage({ filters }: Properties): Properties {
-    const readFilter = (name: string): string | undefined => {
-        const filter = asList(filters).find((item) => asProperties(item).name === name);
-        return asText(asList(asProperties(filter).values)[0]);
-    };
+function describeImage(inputs: Properties): Properties {
+    const read = (name: string): string | undefined => asText(readFilter(inputs, name)[0]);
     return {
-        id: readFilter("image-id") ?? `ami-${deriveHex(JSON.stringify(filters ?? []), 17)}`,
-        name: readFilter("name")?.replace(/[*?]/g, "1") ?? "image",
-        architecture: readFilter("architecture") ?? "x86_64",
+        id: read("image-id") ?? `ami-${deriveHex(JSON.stringify(inputs.filters ?? []), 17)}`,
+        name: read("name")?.replace(/[*?]/g, "1") ?? "image",
+        architecture: read("architecture") ?? "x86_64",
         rootDeviceName: "/dev/sda1",
         // Today, because an image with a fixed date would grow old.
         creationDate: `${new Date().toISOString().slice(0, 10)}T00:00:00.000Z`,
     };
+}
+
+export function readFilter({ filters }: Properties, name: string): readonly unknown[] {
+    return asList(asProperties(asList(filters).find((item) => asProperties(item).name === name)).values);
 }
 
 /** The cluster is active, because programs at every stage of its setup accept that. */
