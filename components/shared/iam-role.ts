@@ -49,11 +49,12 @@ export function createRolePolicy(
     aws: ReturnType<typeof createAwsLoader>,
     { name, parent }: Pick<ComponentContext, "name" | "parent">,
     suffix: string,
-    role: Role,
+    role: Pick<Role, "name">,
     document: RoleSpec["trustPolicy"],
+    opts: pulumi.CustomResourceOptions = {},
 ): pulumi.Resource {
     const args = { role: role.name, policy: formatPolicy(document) };
-    return new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { parent });
+    return new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { ...opts, parent });
 }
 
 function formatPolicy(document: RoleSpec["trustPolicy"]): pulumi.Input<string> {

@@ -6,8 +6,9 @@ import { buildInstanceEventPattern } from "../../workloads/ssh/workers/instance-
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import { listDependencies, type Children } from "../shared/chain";
 import type { ComponentContext } from "../shared/component-context";
+import { createRolePolicy } from "../shared/iam-role";
 import { buildQueuePolicy, buildReceivePolicy } from "./function-policies";
-import { createRolePolicy, type Aws } from "./packaged-function";
+import type { Aws } from "./packaged-function";
 
 interface Subscriber {
     readonly lambda: LambdaFunction;
@@ -61,7 +62,7 @@ export function subscribeToInstances(
         { parent, dependsOn: [sendPermission] },
     );
     const receivePolicy = queue.arn.apply(buildReceivePolicy);
-    const receivePermission = createRolePolicy(aws, { name, parent }, "policy", role.name, receivePolicy);
+    const receivePermission = createRolePolicy(aws, { name, parent }, "policy", role, receivePolicy);
     const mapping = new (aws("lambda/eventSourceMapping").EventSourceMapping)(
         `${name}-mapping`,
         {

@@ -17,7 +17,7 @@ import { listDependencies, type Children } from "../shared/chain";
 import { GrantOrder } from "../shared/completion";
 import type { ComponentContext } from "../shared/component-context";
 import type { InputGate } from "../shared/guard";
-import { createRole } from "../shared/iam-role";
+import { createRole, createRolePolicy } from "../shared/iam-role";
 import type { DeployedContext } from "../shared/labels";
 
 /** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */
@@ -81,19 +81,6 @@ export function createWorkersTable(aws: Aws, { name, parent, tags, protection }:
     );
 }
 
-/** Creates the child `<component>-<suffix>`. */
-export function createRolePolicy(
-    aws: Aws,
-    { name, parent }: Pick<ComponentContext, "name" | "parent">,
-    suffix: string,
-    role: pulumi.Input<string>,
-    policy: pulumi.Output<PolicyDocument>,
-    opts: pulumi.CustomResourceOptions = {},
-): pulumi.Resource {
-    const args = { role, policy: pulumi.jsonStringify(policy) };
-    return new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { ...opts, parent });
-}
-
 /** Gives the policy to each of the roles in `callers` or `readers`, once the change has passed its checks. */
 export function grantToRoles(
     aws: Aws,
@@ -106,7 +93,7 @@ export function grantToRoles(
     const order = new GrantOrder(context);
     return Object.entries(roles).map(([label, role]) =>
         order.declare(`${kind}-${label}`, (opts) =>
-            createRolePolicy(aws, context, `${kind}-${label}`, afterChecks(role), policy, opts),
+            createRolePolicy(aws, context, `${kind}-${label}`, { name: afterChecks(role) }, policy, opts),
         ),
     );
 }
@@ -148,7 +135,7 @@ export function createPackagedFunction(
     const runtimePolicy = pulumi
         .output({ logGroupArn: logGroup.arn, queueArn: queue.arn, isInVpc })
         .apply(buildRuntimePolicy);
-    const runtimeAccess = createRolePolicy(aws, context, "runtime-policy", role.name, runtimePolicy);
+    const runtimeAccess = createRolePolicy(aws, context, "runtime-policy", role, runtimePolicy);
     const code = readBundle(options.bundle);
     const lambda = new (aws("lambda/function").Function)(
         `${name}-function`,
@@ -181,7 +168,7 @@ export function createPackagedFunction(
     const denyPolicy = lambda.arn.apply(buildNetworkDenyPolicy);
     return {
         lambda,
-        networkPolicies: [createRolePolicy(aws, context, "network-policy", role.name, denyPolicy)],
+        networkPolicies: [createRolePolicy(aws, context, "network-policy", role, denyPolicy)],
     };
 }
 

@@ -3,6 +3,7 @@
  * resources' suffix creates new resources, so a new user or tag gets access before the old one loses it.
  */
 import { createHash } from "node:crypto";
+import type { Role } from "@pulumi/aws/iam/role";
 import type { Invocation, InvocationArgs } from "@pulumi/aws/lambda/invocation";
 import type { Document } from "@pulumi/aws/ssm/document";
 import * as pulumi from "@pulumi/pulumi";
@@ -10,9 +11,10 @@ import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import { listDependencies, type Children } from "../shared/chain";
 import type { ComponentContext } from "../shared/component-context";
 import type { ArnScope } from "../shared/iam-policies";
+import { createRolePolicy } from "../shared/iam-role";
 import type { DeployedContext } from "../shared/labels";
 import { buildSendCommandPolicy } from "./function-policies";
-import { createRolePolicy, type Aws } from "./packaged-function";
+import type { Aws } from "./packaged-function";
 import { warnOfUnusedTag } from "./worker-tag";
 
 /** SSM's CreateDocument refuses names that begin with these prefixes. */
@@ -28,7 +30,7 @@ export interface WorkerAccess {
 interface WorkerAccessOptions extends Pick<WorkerAccess, "suffix"> {
     readonly tag: WorkerTag;
     readonly scope: pulumi.Output<ArnScope>;
-    readonly roleName: pulumi.Output<string>;
+    readonly role: Role;
     /** The ARN of the component's secret or table. The document's script marks its lines with this ARN. */
     readonly ownerArn: pulumi.Output<string>;
     readonly buildContent: (marker: string) => pulumi.Output<string>;
@@ -38,7 +40,7 @@ interface WorkerAccessOptions extends Pick<WorkerAccess, "suffix"> {
 export function createWorkerAccess(
     aws: Aws,
     context: ComponentContext,
-    { tag, suffix, scope, roleName, ownerArn, buildContent }: WorkerAccessOptions,
+    { tag, suffix, scope, role, ownerArn, buildContent }: WorkerAccessOptions,
 ): WorkerAccess {
     const { parent, tags } = context;
     const name = `${context.name}-document-${suffix}`;
@@ -61,7 +63,7 @@ export function createWorkerAccess(
     const permission = pulumi
         .all([scope, document.name])
         .apply((values) => buildSendCommandPolicy(...values, tag));
-    const policy = createRolePolicy(aws, context, `workers-policy-${suffix}`, roleName, permission);
+    const policy = createRolePolicy(aws, context, `workers-policy-${suffix}`, role, permission);
     return { suffix, document, policy };
 }
 

@@ -5,13 +5,13 @@ import { z } from "zod";
 import { mayGoWithoutState, WITHOUT_STATE } from "../../provider/engine/engine-names";
 import { parseAttempt } from "../../provider/shared/access/attempt";
 import { readCondition } from "../../provider/shared/access/gate";
-import { invalidArgsError } from "../../provider/shared/invalid-args";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedContext } from "../shared/labels";
 import type { DeployedChild } from "../shared/state/find-deployment";
 import { warn } from "../shared/warn";
 import { parseJsonOutput, readDeployedRollouts } from "./access";
 import { nameArgument } from "../../provider/shared/text/naming";
+import { refuseArgument } from "../shared/guard";
 
 /** The tag of the machines that a component manages. */
 export interface SshWorkerTag {
@@ -21,16 +21,15 @@ export interface SshWorkerTag {
 
 /** Resolves to the program's tag, or else to the deployed one, or else to one that names the stack. */
 export async function chooseWorkerTag(
-    { kind, name, guard, readChildren }: DeployedContext,
+    context: DeployedContext,
     given: WorkerTag | undefined,
     defaultKey: string,
 ): Promise<WorkerTag> {
     if (given !== undefined) return given;
     const own = { key: defaultKey, value: `${pulumi.getProject()}/${pulumi.getStack()}` };
-    const children = await readChildren();
+    const children = await context.readChildren();
     const reason = `With ${WITHOUT_STATE}, the deployed tag is not known. Set ${nameArgument("workerTag")} to the tag that the workers have.`;
-    if (children.length === 0 && mayGoWithoutState())
-        await guard(() => Promise.reject(invalidArgsError(kind, name, [{ property: "workerTag", reason }])));
+    if (children.length === 0 && mayGoWithoutState()) await refuseArgument(context, "workerTag", reason);
     const deployed = listDeployedTags(children);
     // An unfinished change leaves two tags. A program without the argument goes back to the default that it had.
     const findDefault = (value: string) =>

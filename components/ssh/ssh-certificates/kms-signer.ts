@@ -6,8 +6,9 @@ import {
     type KmsAuthoritySettings,
     type SignerSettings,
 } from "../../../workloads/ssh/certificates/settings";
-import { createPackagedFunction, createRolePolicy, type FunctionPrerequisites } from "../packaged-function";
+import { createPackagedFunction, type FunctionPrerequisites } from "../packaged-function";
 import type { ComponentContext } from "../../shared/component-context";
+import { createRolePolicy } from "../../shared/iam-role";
 import { aws } from "./aws";
 import type { CertificatesConfig } from "./config";
 import { buildSignerPolicy } from "./policies";
@@ -25,7 +26,7 @@ export function createKmsSigner(
     const signing = pulumi
         .all([authorities, pulumi.output(verified.then(({ urn }) => urn))])
         .apply(([keys]) => buildSignerPolicy(keys.map(({ keyArn }) => keyArn)));
-    const policy = createRolePolicy(aws, { name, parent }, "signer-policy", prerequisites.role.name, signing);
+    const policy = createRolePolicy(aws, { name, parent }, "signer-policy", prerequisites.role, signing);
     const settings: pulumi.Output<SignerSettings> = pulumi.output({
         ...config.rules,
         authorities,

@@ -185,14 +185,6 @@ export class SshCertificates extends GateComponent {
         this.tableName = trustResources.table.name;
         this.logGroupName = trustPrerequisites.logGroup.name;
         this.callPolicy = pulumi.jsonStringify(callerPolicy);
-        this.registerOutputs({
-            signer: this.signer,
-            vault: this.vault,
-            publicKeys: this.publicKeys,
-            workerTag: this.workerTag,
-            tableName: this.tableName,
-            logGroupName: this.logGroupName,
-            callPolicy: this.callPolicy,
-        });
+        this.registerOutputs(this.collectOutputs());
     }
 }

@@ -10,14 +10,10 @@ import type { DeclareLater } from "../../shared/access/gate-component";
 import type { DeployedContext } from "../../shared/labels";
 import { hashWorkerTag } from "../worker-arguments";
 import type { ArnScope } from "../../shared/iam-policies";
-import {
-    createPackagedFunction,
-    createRolePolicy,
-    createWorkersTable,
-    type FunctionPrerequisites,
-} from "../packaged-function";
+import { createPackagedFunction, createWorkersTable, type FunctionPrerequisites } from "../packaged-function";
 import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
+import { createRolePolicy } from "../../shared/iam-role";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
 import type { SshCertificatesArgs } from "./args";
 import { aws } from "./aws";
@@ -49,14 +45,14 @@ export function createTrustResources(
 ): TrustResources {
     const { name, parent, tags } = context;
     const { maxAbsent, address, rules, user } = config;
-    const roleName = prerequisites.role.name;
+    const { role } = prerequisites;
     const table = createWorkersTable(aws, context);
     const access = declareLater(workerTag, (tag) =>
         createWorkerAccess(aws, context, {
             tag,
             suffix: hashWorkerTag(tag),
             scope,
-            roleName,
+            role,
             // The document names the user as whom clients log in.
             ownerArn: afterChecks(table.arn),
             buildContent: (marker) =>
@@ -70,7 +66,7 @@ export function createTrustResources(
         .apply((arns) => buildTrustFunctionPolicy(...arns));
     const policies = [
         access.then(({ policy }) => policy),
-        createRolePolicy(aws, context, "trust-policy", roleName, functionPolicy),
+        createRolePolicy(aws, context, "trust-policy", role, functionPolicy),
     ];
     const settings = {
         authorities,

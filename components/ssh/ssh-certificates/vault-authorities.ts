@@ -51,16 +51,10 @@ export function createVaultAuthorities(
                 : undefined,
         );
         const path = afterChecks(`${parentPath}/${authority}`);
-        const mount = chain.add(
-            (opts) => new Mount(`${prefix}-mount`, { type: "ssh", path, description }, opts),
-            retention,
-        );
+        const mount = chain.create(Mount, `${prefix}-mount`, { type: "ssh", path, description }, retention);
         const backend = mount.path;
-        const keyOptions = { generateSigningKey: true, keyType: "ec", keyBits: 256 };
-        const { publicKey } = chain.add(
-            (opts) => new ssh.SecretBackendCa(`${prefix}-key`, { backend, ...keyOptions }, opts),
-            retention,
-        );
+        const keyArgs = { backend, generateSigningKey: true, keyType: "ec", keyBits: 256 };
+        const { publicKey } = chain.create(ssh.SecretBackendCa, `${prefix}-key`, keyArgs, retention);
         // Strip the trailing newline, so that the key matches the one that workers report.
         const trustedAuthority = withMockFallback(publicKey, "").apply((keyLine) => ({
             name: authority,
@@ -87,8 +81,7 @@ export function createVaultRoles(
     const { ssh } = loadPulumiVault();
     return backends.map((backend, index) => {
         const resourceName = `${name}-authority-${authorities[index] ?? ""}-role`;
-        const args = { backend, ...buildRoleArgs(rules) };
-        return chain.add((opts) => new ssh.SecretBackendRole(resourceName, args, opts));
+        return chain.create(ssh.SecretBackendRole, resourceName, { backend, ...buildRoleArgs(rules) });
     });
 }
 

@@ -10,7 +10,6 @@ import { subscribeToInstances } from "../instance-events";
 import {
     createFunctionPrerequisites,
     createPackagedFunction,
-    createRolePolicy,
     grantToRoles,
     scheduleReconciliation,
 } from "../packaged-function";
@@ -30,6 +29,7 @@ import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { scheduleRotation } from "./triggers";
 import { GateComponent } from "../../shared/access/gate-component";
+import { createRolePolicy } from "../../shared/iam-role";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
 import { hashWorkerTag } from "../worker-arguments";
 
@@ -114,14 +114,14 @@ export class SshKeyRotation extends GateComponent {
             config.logRetentionDays,
             parsed.permissionsBoundary,
         );
-        const roleName = prerequisites.role.name;
+        const { role } = prerequisites;
         const { user, overlapSeconds, maxAbsent, keyType, address } = config;
         const workerAccess = this.declareLater(tag, (known) =>
             createWorkerAccess(aws, context, {
                 tag: known,
                 suffix: `${user}-${hashWorkerTag(known)}`,
                 scope: arnScope,
-                roleName,
+                role,
                 // This holds back the SSM document, and with it every change on the workers.
                 ownerArn: afterChecks(secret.arn),
                 buildContent: (marker) =>
@@ -132,7 +132,7 @@ export class SshKeyRotation extends GateComponent {
         const lambdaPolicy = policyArgs.apply((values) => buildRotationFunctionPolicy(...values));
         const policies = [
             workerAccess.then(({ policy }) => policy),
-            createRolePolicy(aws, context, "function-policy", roleName, lambdaPolicy),
+            createRolePolicy(aws, context, "function-policy", role, lambdaPolicy),
         ];
         const settings: pulumi.Output<RotationSettings> = pulumi.output({
             secretArn: secret.arn,
@@ -191,7 +191,7 @@ export class SshKeyRotation extends GateComponent {
         });
         const instanceSubscriptions = subscribeToInstances(aws, context, {
             lambda,
-            role: prerequisites.role,
+            role,
             tag,
             after: [lifecycle],
         });
@@ -207,14 +207,6 @@ export class SshKeyRotation extends GateComponent {
         this.functionName = lambda.name;
         this.logGroupName = prerequisites.logGroup.name;
         this.readPolicy = pulumi.jsonStringify(readerPolicy);
-        this.registerOutputs({
-            secretArn: this.secretArn,
-            kmsKeyArn: this.kmsKeyArn,
-            workerTag: this.workerTag,
-            tableName: this.tableName,
-            functionName: this.functionName,
-            logGroupName: this.logGroupName,
-            readPolicy: this.readPolicy,
-        });
+        this.registerOutputs(this.collectOutputs());
     }
 }
