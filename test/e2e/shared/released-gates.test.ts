@@ -26,8 +26,9 @@ import {
 import { withRecordedHsms } from "../../support/cloudhsm/hsm-control-plane";
 import { failureOf } from "../../support/shared/secrets";
 
-/** The inputs that hold the code of SSH's functions and scripts, which a release may update. */
-const CODE_INPUTS: Readonly<Record<string, readonly string[]>> = {
+/** The inputs that hold the code of SSH's functions and scripts, which a release may update, and a role's new flag. */
+const UPDATED_INPUTS: Readonly<Record<string, readonly string[]>> = {
+    "aws:iam/role:Role": ["forceDetachPolicies"],
     "aws:lambda/function:Function": ["code", "sourceCodeHash"],
     "aws:ssm/document:Document": ["content"],
 };
@@ -51,7 +52,7 @@ function assertUnchanged(run: RunResult): void {
         if (isNodeService(urn)) return false;
         return (
             operation !== "update" ||
-            !(STATE_TYPES.test(type) || type in CODE_INPUTS || NODE_RESOURCES.test(urn))
+            !(STATE_TYPES.test(type) || type in UPDATED_INPUTS || NODE_RESOURCES.test(urn))
         );
     });
     assert.deepEqual(changed, [], run.stdout);
@@ -70,7 +71,7 @@ async function assertRefusesLockouts(recorded: GateStack, { stack, home }: Stack
     }
 }
 
-/** Returns the inputs of each object that the stack owns in AWS or Vault, without SSH's code and Vault's nodes. */
+/** Returns the inputs of each object that the stack owns in AWS or Vault, without those inputs and Vault's nodes. */
 async function readObjects(stack: EngineStack): Promise<Readonly<Record<string, unknown>>> {
     const state = await stack.exportState({ showSecrets: true });
     const { resources } = z.object({ resources: z.array(resourceSchema) }).parse(state.deployment);
@@ -82,7 +83,7 @@ async function readObjects(stack: EngineStack): Promise<Readonly<Record<string, 
     return Object.fromEntries(
         owned.map(({ type, id = "", inputs }) => [
             `${type} ${id}`,
-            Object.entries(inputs).filter(([name]) => CODE_INPUTS[type]?.includes(name) !== true),
+            Object.entries(inputs).filter(([name]) => UPDATED_INPUTS[type]?.includes(name) !== true),
         ]),
     );
 }
