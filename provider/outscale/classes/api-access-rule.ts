@@ -22,8 +22,9 @@ export interface ApiAccessRuleArgs extends GuardedArgs {
     /**
      * Whether to adopt (take over) an existing rule with the same criteria, whatever its description. Default: false.
      * Only used at creation. If no rule matches, a new one is created. If several match and none has this description,
-     * creation fails (`AmbiguousMatch`). An adopted rule is never deleted. Destroy restores its original settings. So
-     * does removing it from the program, unless the rule would then admit more callers.
+     * creation fails (`AmbiguousMatch`). An adopted rule is never deleted. Destroy restores its original settings,
+     * unless somebody has changed its criteria since. So does removing it from the program, unless the rule would then
+     * admit more callers.
      */
     adopt?: pulumi.Input<boolean>;
     /**

@@ -74,6 +74,8 @@ export interface ApiAccessRuleState extends ApiAccessRuleInputs {
     readonly ruleId: string;
     /** The original criteria of an adopted rule. Destroy restores them instead of deleting the rule. */
     readonly found?: DescribedCriteria | undefined;
+    /** The criteria that this resource gave an adopted rule. Present only after a refresh that found others. */
+    readonly applied?: RuleCriteria | undefined;
 }
 
 const RULE_PROPERTIES = ["caIds", "cns", "ipRanges", "description"] as const;
@@ -155,8 +157,9 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         const api = await getApiForRefresh(context, state);
         const live = await readRule(api, id, { maxAgeMs: READ_CACHE_MS });
         if (live === undefined) return undefined;
-        const { CaIds: caIds, Cns: cns, IpRanges: ipRanges, Description: description } = live;
-        return { id, state: { ...state, caIds, cns, ipRanges, description } };
+        const { applied = { caIds: state.caIds, cns: state.cns, ipRanges: state.ipRanges }, ...kept } = state;
+        const isChanged = state.found !== undefined && !hasSameCriteria(toCriteria(live), applied);
+        return { id, state: { ...kept, ...toCriteria(live), ...(isChanged && { applied }) } };
     },
 
     async update(id, state, inputs, context) {
@@ -187,13 +190,16 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
             const live = await readRule(api, id);
             if (live === undefined) return;
             const widens = findWidenedCriteria(toCriteria(live), state.found).length > 0;
-            const isRestored = !widens || !context.declared.hasProgram;
+            const isChanged = [state.applied ?? state, state.found].every(
+                (known) => !hasSameCriteria(toCriteria(live), known),
+            );
+            const isRestored = !isChanged && (!widens || !context.declared.hasProgram);
             const protection = { previous: protectedCallers, current: protectedCallers, isUndeclared: true };
             if (isRestored && widens) await assertRestorable({ ...state.found, ruleId: id }, api);
             if (isRestored) await updateRuleSafely(id, protection, state.found, apiContext);
             const outcome = isRestored
                 ? `has its original criteria again${widens ? ", which admit more callers" : ""}`
-                : "keeps its present criteria, because the original ones would admit more callers";
+                : `keeps its present criteria, because ${isChanged ? "somebody has changed them outside this stack" : "the original ones would admit more callers"}`;
             return context.log?.(
                 toWarnings([
                     `The adopted access rule ${id} is not deleted, and ${outcome}. Change or delete it in OUTSCALE.`,

@@ -5,6 +5,7 @@ import {
     type ApiAccessRuleInputs,
     type ApiAccessRuleState,
 } from "../../../../../provider/outscale/rule/api-access-rule";
+import { overwriteRule } from "../../../../../provider/outscale/rule/rule-calls";
 import { accessOf, putCa, rejection, setRules } from "../../../../support/outscale/outscale";
 import { holders, account, caId, inputs, start, state, put, ids, useAccountWithCa } from "./rule-fixture";
 import { logTo } from "../../../../support/shared/results";
@@ -268,6 +269,27 @@ describe("delete", () => {
         expect(live(id)).toMatchObject({ Cns: cns });
         expect(printed).toEqual([expect.stringMatching(told)]);
     });
+
+    test.each([0, 1, 2])(
+        "leaves an adopted rule as a hand has changed it, after %i refreshes",
+        async (refreshes) => {
+            const id = put({ cns: ["alice", "bob", "leaver"] });
+            const declared = { ...inputs, cns: ["alice", "bob"], adoptId: id };
+            let { state: stored } = await apiAccessRule.create(declared, start().context);
+            await overwriteRule(start().context.client, id, { ...inputs, cns: ["alice"] });
+            for (let count = 0; count < refreshes; count += 1)
+                stored = (await apiAccessRule.read(id, stored, start().context))?.state ?? stored;
+            const printed: string[] = [];
+            await apiAccessRule.delete(id, stored, { ...start().context, log: logTo(printed) });
+            expect(live(id)).toMatchObject({ Cns: ["alice"] });
+            expect(printed).toEqual([expect.stringMatching(/changed them outside this stack/)]);
+            if (refreshes === 0) return;
+
+            const updated = await apiAccessRule.update(id, stored, declared, start().context);
+            await apiAccessRule.delete(id, updated, start().context);
+            expect(live(id)).toMatchObject({ Cns: ["alice", "bob", "leaver"] });
+        },
+    );
 
     test("owes back what it adopted though that was its twin already, the account's last rule included", async () => {
         const byAddress = { ...inputs, caIds: [], cns: [] };
