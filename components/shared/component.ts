@@ -5,6 +5,7 @@ import { announceRun } from "../../provider/engine/classes/announce";
 import { canRunProviders, hasRealEngine } from "../../provider/engine/classes/engine";
 import { readStackState } from "../../provider/engine/classes/stack-state";
 import { IDENTITY_OUTPUT, identifyChild, parseUrn } from "../../provider/engine/engine-names";
+import { PolicyWatch } from "./drift/policy-watch";
 import { declaredDependencies, ProtectionAnchor } from "./anchor";
 import { waitForCheck } from "./chain";
 import { createClusterCheck } from "./cluster/existing-objects";
@@ -47,6 +48,7 @@ interface Internals {
     /** Lists all that is declared or deployed below the component, by `identifyChild`. */
     readonly listChildIds: () => Promise<readonly string[]>;
     readonly awsChildren: readonly pulumi.ResourceTransformationArgs[];
+    readonly policies: PolicyWatch | undefined;
     deletionProtection?: boolean | undefined;
 }
 
@@ -78,12 +80,14 @@ export abstract class Component extends pulumi.ComponentResource {
         let checkOwner: pulumi.ResourceTransformation | undefined = undefined;
         let progress: Progress | undefined = undefined;
         const awsChildren: pulumi.ResourceTransformationArgs[] = [];
+        let policies: PolicyWatch | undefined = undefined;
         // This one comes after the program's own, which may rename or import a child.
         options.transformations?.push((child) => {
             declaredDependencies.set(child.resource, child.opts.dependsOn);
             const checked = checkChild?.(child) ?? checkOwner?.(child);
             progress?.watch(child);
             watchInputs(child, awsChildren);
+            policies?.watch(child);
             return checked;
         });
         super(type, name, {}, withRevocableGrants(options, retainWarning));
@@ -103,7 +107,8 @@ export abstract class Component extends pulumi.ComponentResource {
             const last = state === undefined ? [] : await readers.readChildren();
             return [...new Set([...declared, ...last.map(identifyChild)])].sort();
         };
-        this.__portcullis = { deployed, readRenamed, children, listChildIds, awsChildren };
+        policies = state && new PolicyWatch({ ...deployed, parent: this });
+        this.__portcullis = { deployed, readRenamed, children, listChildIds, policies, awsChildren };
         checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
@@ -153,7 +158,8 @@ export abstract class Component extends pulumi.ComponentResource {
     protected override registerOutputs(outputs?: pulumi.Input<pulumi.Inputs>): void {
         // The SDK calls this without outputs even after a constructor has thrown, which would erase the last ones.
         if (outputs === undefined) return;
-        const { deployed, deletionProtection, children, listChildIds, awsChildren } = this.__portcullis;
+        const { deployed, deletionProtection, children, listChildIds, policies, awsChildren } =
+            this.__portcullis;
         new ProtectionAnchor({ ...deployed, parent: this, deletionProtection }, children);
         if (!canRunProviders()) {
             super.registerOutputs(outputs);
@@ -170,7 +176,12 @@ export abstract class Component extends pulumi.ComponentResource {
         const recorded = new Set(this.listRecorded());
         const inputs = formatDeclaredInputs(awsChildren.filter(({ resource }) => !recorded.has(resource)));
         super.registerOutputs(
-            Promise.resolve(outputs).then((own) => ({ ...own, ...inputs, [IDENTITY_OUTPUT]: identity })),
+            Promise.resolve(outputs).then(async (own) => ({
+                ...own,
+                ...inputs,
+                ...(await policies?.finish(own)),
+                [IDENTITY_OUTPUT]: identity,
+            })),
         );
     }
 }

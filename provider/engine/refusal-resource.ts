@@ -1,6 +1,6 @@
 /** Implements the Refusal resource. A component declares one to fail the run, because its `check` always fails. */
 import { z } from "zod";
-import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "./engine-names";
+import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID, RUN_LOOKUP_ID } from "./engine-names";
 import { checkInputs } from "./inputs";
 import type { ProgressEntry } from "./progress";
 import { NOTHING_CHANGED, type ResourceType } from "./resource";
@@ -18,6 +18,7 @@ type State = Inputs & {
     lookup?: { stack: string; urns: string[] };
     holdings?: Holdings;
     signs?: RefreshSigns;
+    isRefreshed?: boolean;
     entry?: ProgressEntry;
     progress?: ProgressEntry;
 };
@@ -38,6 +39,12 @@ export const refusalResource: ResourceType<Inputs, State, undefined> = {
         // Only a program passes an entry, and only a refresh passes the stored one.
         if (entry !== undefined) return { id, state: { ...state, progress: entry } };
         if (state.progress !== undefined) return { id: getRefreshedId(), state };
+        if (id === RUN_LOOKUP_ID) {
+            // The process that has served a refresh also serves the program after it.
+            const hasEntry = context.declared.listStates("shared:Refusal").some((each) => "progress" in each);
+            const isRefreshed = hasEntry || context.declared.listStates("shared:AccessRecord").length > 0;
+            return { id, state: { ...state, isRefreshed } };
+        }
         // An error with a name of its own is printed without a stack trace.
         if (id !== OWNER_LOOKUP_ID && id !== REFRESH_LOOKUP_ID)
             throw Object.assign(new Error(state.message), { name: "Refusal" });

@@ -11,7 +11,7 @@ import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { digestValues } from "../../../provider/shared/access/grant-values";
 import { mapValues } from "../../../provider/shared/group-by";
-import type { OtherDrift } from "../../shared/access/drift";
+import type { OtherDrift } from "../../shared/drift/drift";
 import type { Setting } from "../../shared/access/gains";
 import { readList } from "../../shared/access/setting-values";
 import { readStoredAccess, type StoredAccess } from "../../shared/access/stored-access";

@@ -13,19 +13,11 @@ import type { Gate } from "../../../provider/shared/access/gate";
 import { toStoredGate } from "../../../provider/shared/access/stored/gates";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../component-context";
-import { GRANT_TYPES } from "../revocable-grants";
+import { isGrant, type DeclaredGrants } from "../drift/grants";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
 import { resolveUrn } from "../arguments/plain-values";
 import { getUnwrappedSecrets, markSecretsInEntries } from "../arguments/unwrapped-secrets";
-
-/** Besides plain grants: a role can be assumed, and deleting an invocation takes the SSH keys off the workers. */
-const ADMITTING_TYPES = ["aws:iam/role:Role", "aws:lambda/invocation:Invocation"];
-
-/** Returns whether a child of this type lets somebody in for as long as it exists. */
-export function isGrant(type: string): boolean {
-    return GRANT_TYPES.has(type) || ADMITTING_TYPES.includes(type);
-}
 
 /** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
 export class AccessAttempt extends pulumi.ComponentResource {
@@ -75,9 +67,6 @@ export interface Baseline {
     readonly attempt: Attempt | undefined;
     readonly recordedNumber: number;
 }
-
-/** By each declared grant's name suffix: whether it is the component's own, and not a child that the program has added. */
-export type DeclaredGrants = ReadonlyMap<string, boolean>;
 
 export function planAttempt(baseline: Baseline, planned: Gate[], grants: DeclaredGrants): Attempt {
     const { deployed, unsettled = [], children, attempt: last, recordedNumber } = baseline;

@@ -19,27 +19,27 @@ import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secret
 import type { Context } from "../component";
 import { readLastOutputs } from "../state/read-state";
 import { report, warn } from "../warn";
-import { type DeclaredGrants, AccessAttempt, planAttempt } from "./attempt";
+import { AccessAttempt, planAttempt } from "./attempt";
 import { stopIfIncomplete } from "../completion";
 import {
     advanceDigests,
     findDrift,
-    isUnverified,
     listUndescribed,
     listUndone,
     parseDigests,
+    storeDigests,
     type Drift,
-} from "./drift";
+} from "../drift/drift";
 import { findDeployers } from "./deployer";
 import { gatherFacts, type AccessDeclaration, type Before, type Facts } from "./facts";
 import { reportGains } from "./gains";
-import type { Grants } from "./grants";
-import { examineGrants, listDropped, storeDigests } from "./outcome";
+import type { DeclaredGrants, Grants } from "../drift/grants";
+import { examineGrants, listDropped } from "./outcome";
 import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import { declareRecord, type Completion } from "./record";
 import type { RecordContent } from "./stored-access";
-import type { GrantWrites } from "./writes";
+import type { GrantWrites } from "../drift/writes";
 
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
@@ -90,14 +90,14 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     );
     const digests = lastOutputs.then(({ grantDigests }) => parseDigests(grantDigests));
     const lastAttempt = context.guard(() => attempt?.readLast());
-    const describeBefore = async (
-        found: Before["children"] | Promise<Before["children"]>,
-    ): Promise<Before> => {
-        const [children, known, last] = await Promise.all([found, digests, lastAttempt]);
-        const drift = findDrift(known ?? [], children);
-        return { children, attempt: last, drift, mayDiffer: drift.length > 0 || isUnverified(known, writes) };
+    const describeBefore = async (refreshed?: Before["children"]): Promise<Before> => {
+        const [stored, known, last] = await Promise.all([context.readChildren(), digests, lastAttempt]);
+        const children = refreshed ?? stored;
+        const drift = findDrift(known, stored, children);
+        const isUnverified = known === undefined && stored.length > 0;
+        return { children, attempt: last, drift, mayDiffer: drift.length > 0, isUnverified };
     };
-    const decided = gatherFacts(context, declaration, describeBefore(context.readChildren())).then((facts) =>
+    const decided = gatherFacts(context, declaration, describeBefore()).then((facts) =>
         context.guard(async () => {
             const { toStore, ...deployers } = await findDeployers(
                 declaration.deployer,
@@ -114,24 +114,28 @@ export function checkAccess<Inputs extends object, Rights extends object>(
     );
     // Only the engine's steps show what a preview has refreshed, and whether a run undoes any drift.
     const waitsForSteps = ({ before }: Decision): boolean =>
-        canRunProviders() && (pulumi.runtime.isDryRun() || before.mayDiffer);
+        canRunProviders() && (pulumi.runtime.isDryRun() || before.mayDiffer || before.isUnverified);
     const result = Promise.all([decided, reviewed]).then(([decision, { content, print }]) => {
         if (!waitsForSteps(decision)) print();
         return content;
     });
+    let ofStored: Promise<Decision> | undefined;
     /** Returns undefined if the engine's steps have shown nothing that the verdict lacked. */
-    const decideRefreshed = async (hasOtherDrift = false): Promise<Decision | undefined> => {
+    const decideRefreshed = async (
+        isWriting: boolean,
+        hasOtherDrift = false,
+    ): Promise<Decision | undefined> => {
         const decision = await decided;
-        const { children, mayDiffer } = decision.before;
-        const found = await describeBefore(writes.refresh(children));
-        const before = { ...found, mayDiffer: found.mayDiffer || hasOtherDrift };
-        if (before.children === children && before.mayDiffer === mayDiffer) return undefined;
-        return decideAgain(context, declaration, decision, before);
+        const found = await describeBefore(await writes.refresh(decision.before.children));
+        const mayDiffer = found.mayDiffer || hasOtherDrift || (found.isUnverified && isWriting);
+        const decide = () => decideAgain(context, declaration, decision, { ...found, mayDiffer });
+        if (found.children !== decision.before.children) return decide();
+        return mayDiffer === decision.before.mayDiffer ? undefined : (ofStored ??= decide());
     };
     writes.beforeUpdate = async () => {
         if (pulumi.runtime.isDryRun()) return;
         // It does not wait for the rights, which may depend on the grant.
-        await decideRefreshed().catch(async (error: unknown) => {
+        await decideRefreshed(true).catch(async (error: unknown) => {
             // A failed hook ends the run before a guard could report anything, so its own error has the message.
             if (error instanceof Error && isRefusal(error)) announce({ refused: 1 });
             maskError(error, await listResolvedSecrets(context.parent));
@@ -143,17 +147,18 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         await Promise.allSettled(after.map(async (each) => each));
         await Promise.allSettled(grants.listOwn().map(({ resource }) => resolveUrn(resource.urn)));
         const { isStored = false, unseen = [] } = (await declaration.findOtherDrift?.(decision.stored)) ?? {};
+        const dropped = listDropped(decision.before.children, await grants.listNames());
+        const isWriting = writes.isAny || dropped.length > 0;
         const late = await context.guard(async () => {
-            const again = await decideRefreshed(isStored);
+            const again = await decideRefreshed(isWriting, isStored);
             return again && reviewChange(context, declaration, again, again.change.outcome);
         });
         if (late === undefined && !waitsForSteps(decision)) return;
         const { before, print } = late ?? early;
-        const written = grants.listOwn().filter((grant) => writes.has(grant));
-        const isIdle = written.length + listDropped(before.children, await grants.listNames()).length === 0;
+        const isIdle = dropped.length === 0 && !grants.listOwn().some((grant) => writes.has(grant));
         print(
-            await listUndone(before.drift, written, before.children),
-            [...unseen, ...(await writes.listRewritten(before.children))],
+            await listUndone(before.drift, grants.listOwn(), writes, before.children),
+            [...unseen, ...(await writes.listUnseen(context, before.children, dropped))],
             isIdle && before.drift.length > 0 && !isStored,
         );
     };
@@ -196,10 +201,8 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             });
             if (!canRunProviders()) return { record, outputs: {} };
             const applied = outcome.then((each) => each.applied);
-            const advanced = Promise.all([digests, decided, outcome]).then(([last = [], { before }]) =>
-                pulumi.runtime.isDryRun()
-                    ? ""
-                    : advanceDigests(last, grants.listOwn(), writes, before.children),
+            const advanced = Promise.all([digests, decided, outcome]).then(([last, { before }]) =>
+                advanceDigests(last, grants.listOwn(), writes, before.children),
             );
             const lastDigests = lastOutputs.then(({ grantDigests }) => grantDigests);
             const outputs = {

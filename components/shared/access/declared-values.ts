@@ -13,7 +13,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown } from "../arguments/plain-values";
 import type { StackPolicy } from "../state/stack-policies";
-import type { Compared } from "./grants";
+import type { Compared } from "../drift/grants";
 import { resolvePlanned } from "../arguments/planned-values";
 
 /** Both are JSON. */

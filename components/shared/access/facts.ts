@@ -16,7 +16,7 @@ import type { StackPolicy } from "../state/stack-policies";
 import type { LockoutArgs } from "./args";
 import type { Baseline } from "./attempt";
 import type { DeployerLookup } from "./deployer";
-import type { Drift, OtherDrift } from "./drift";
+import type { Drift, OtherDrift } from "../drift/drift";
 import { compareSettings, type Comparisons, type ListSettings } from "./gains";
 import { hideDeferred, resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { inheritSecrecy, markSecrets } from "./secret-entries";
@@ -101,6 +101,8 @@ export interface Before {
     readonly drift: readonly Drift[];
     /** Whether the children may differ from the record. */
     readonly mayDiffer: boolean;
+    /** Whether the last update has stored no digests. The children then count as soon as the run writes a grant. */
+    readonly isUnverified: boolean;
 }
 
 export interface Facts {

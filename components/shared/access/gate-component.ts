@@ -4,13 +4,12 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { transformLast } from "../../../provider/engine/classes/internals";
 import { waitForCheck } from "../chain";
 import { Component, type ComponentKind, type Context } from "../component";
-import { isGrant } from "./attempt";
 import { checkAccess, type AccessCheck } from "./check-access";
 import type { AccessDeclaration } from "./facts";
-import { decidesAccess, type Compared, type Grant, type Grants } from "./grants";
+import { decidesAccess, isGrant, type Compared, type Grant, type Grants } from "../drift/grants";
 import type { Completion } from "./record";
 import { assertNotMoved, findExemption } from "./replacements";
-import { GrantWrites } from "./writes";
+import { GrantWrites } from "../drift/writes";
 import { withTransformation } from "../transformations";
 
 interface GateInternals {

@@ -7,10 +7,9 @@ import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
 import type { StackPolicy } from "../state/stack-policies";
 import { warn } from "../warn";
-import { isGrant, type DeclaredGrants } from "./attempt";
 import { listDeclaredValues } from "./declared-values";
 import type { Facts } from "./facts";
-import type { Grants } from "./grants";
+import { isGrant, type DeclaredGrants, type Grants } from "../drift/grants";
 import { findLeftOut } from "./left-out";
 import type { Outcome } from "./record";
 import { listRecreated } from "./replacements";
@@ -71,12 +70,4 @@ function listEntries(gates: readonly Gate[]): Entry[] {
 
 export function listDropped(children: readonly DeployedChild[], declared: DeclaredGrants): DeployedChild[] {
     return children.filter(({ type, suffix }) => isGrant(type) && !declared.has(suffix));
-}
-
-/** Returns the digests as a secret, because an input may be one. A preview leaves them open, for a saved plan. */
-export async function storeDigests(digests: Promise<unknown>, last: Promise<unknown>): Promise<unknown> {
-    const next = await digests.catch(() => last).catch(() => undefined);
-    if (next === undefined) return undefined;
-    // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
-    return pulumi.secret(pulumi.runtime.isDryRun() ? pulumi.runtime.unknownValue : next);
 }

@@ -16,7 +16,7 @@ import type { DeployedContext } from "../labels";
 import { getIdentity } from "../owners/objects";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
-import { findDeployed, resolveInputs, type Grant } from "./grants";
+import { findDeployed, resolveInputs, type Grant } from "../drift/grants";
 
 /** The types whose deletion takes no access away. Of the invocations, only those for the whole lifecycle do. */
 function isHarmless({ type, props }: Grant): boolean {

@@ -1,6 +1,6 @@
 /** Defines Refusal, a resource that a component declares to report an error found after construction. */
 import type * as pulumi from "@pulumi/pulumi";
-import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID } from "../engine-names";
+import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID, RUN_LOOKUP_ID } from "../engine-names";
 import { PROGRESS_ID, type ProgressEntry } from "../progress";
 import type { Holdings, RefreshSigns } from "../stack-export";
 import { DynamicResource } from "./dynamic";
@@ -21,21 +21,27 @@ export class Refusal extends DynamicResource {
 
 /** Has the provider export the state. An inline program cannot: it lacks the engine's environment, and so its backend. */
 export function lookUpHoldings(name: string, urns: string[], parent: pulumi.Resource): Promise<Holdings> {
-    const args = { message: "", lookup: { stack: getFullStackName(), urns }, holdings: undefined };
-    const read = new Refusal(name, args, { parent, id: OWNER_LOOKUP_ID, protect: false });
-    // The cast is safe: the provider's `read` sets this output.
-    return new Promise(
-        (resolve) => void (Reflect.get(read, "holdings") as pulumi.Output<Holdings>).apply(resolve),
-    );
+    return lookUp(name, { parent, id: OWNER_LOOKUP_ID }, "holdings", urns);
 }
 
 export function lookUpRefresh(name: string, parent: pulumi.Resource): Promise<RefreshSigns> {
-    const args = { message: "", lookup: { stack: getFullStackName(), urns: [] }, signs: undefined };
-    const read = new Refusal(name, args, { parent, id: REFRESH_LOOKUP_ID, protect: false });
+    return lookUp(name, { parent, id: REFRESH_LOOKUP_ID }, "signs");
+}
+
+export function lookUpIsRefreshed(name: string, parent: pulumi.Resource): Promise<boolean> {
+    return lookUp(name, { parent, id: RUN_LOOKUP_ID }, "isRefreshed");
+}
+
+function lookUp<T>(
+    name: string,
+    opts: pulumi.ResourceOptions,
+    output: string,
+    urns: string[] = [],
+): Promise<T> {
+    const args = { message: "", lookup: { stack: getFullStackName(), urns }, [output]: undefined };
+    const read = new Refusal(name, args, { ...opts, protect: false });
     // The cast is safe: the provider's `read` sets this output.
-    return new Promise(
-        (resolve) => void (Reflect.get(read, "signs") as pulumi.Output<RefreshSigns>).apply(resolve),
-    );
+    return new Promise((resolve) => void (Reflect.get(read, output) as pulumi.Output<T>).apply(resolve));
 }
 
 /** Stores the entry once it resolves. It is a read, which `--target` cannot skip and no summary counts as a change. */

@@ -17,6 +17,7 @@ import { failureOf } from "../../shared/secrets";
 import { foundOrSkip, type Skippable } from "../../shared/skip";
 import { assertFinding, runChecks } from "../../status/findings";
 import { awsStacks, type AwsStackOptions } from "../aws-stacks";
+import { callIam, listElements, listRoles } from "./account";
 import { watchPermissions, type Deployer } from "./permissions";
 
 /**
@@ -176,6 +177,24 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 const { findings } = await runStatus();
                 const key = [...findings.keys()].find((each) => each.endsWith(" drift")) ?? "";
                 assertFinding(findings, key, "attention", /trust policy of \S+ has gained .*AWS=\*/);
+            });
+        }
+
+        if (life.component === "VaultBackup") {
+            it("calls it unknown what a refresh gives back to a role that no gate has", async () => {
+                const RoleName = (await listRoles(aws)).find((name) => name.includes("restore"));
+                const [PolicyName] = listElements(
+                    await callIam(aws, "ListRolePolicies", { RoleName }),
+                    "member",
+                );
+                await callIam(aws, "DeleteRolePolicy", { RoleName, PolicyName });
+                const Statement = [{ Effect: "Deny", Principal: { AWS: "*" }, Action: "sts:AssumeRole" }];
+                const PolicyDocument = JSON.stringify({ Version: "2012-10-17", Statement });
+                await callIam(aws, "UpdateAssumeRolePolicy", { RoleName, PolicyDocument });
+                const { stdout } = await stack.preview({ refresh: true });
+                assert.match(stdout, /overwrite assumeRolePolicy of backup-restore-role/);
+                assert.match(stdout, /the missing backup-restore-policy/);
+                await stack.up({ refresh: true, outputs: false });
             });
         }
 

@@ -1,8 +1,16 @@
 /** Keeps the children that decide who gets in, as the program declares them, beside what is deployed of them. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { Child } from "../owners/holders";
-import { isGrant, type DeclaredGrants } from "./attempt";
+import { GRANT_TYPES } from "../revocable-grants";
 import { resolvePlanned } from "../arguments/planned-values";
+
+/** Besides plain grants: a role can be assumed, and deleting an invocation takes the SSH keys off the workers. */
+const ADMITTING_TYPES = ["aws:iam/role:Role", "aws:lambda/invocation:Invocation"];
+
+/** Returns whether a child of this type lets somebody in for as long as it exists. */
+export function isGrant(type: string): boolean {
+    return GRANT_TYPES.has(type) || ADMITTING_TYPES.includes(type);
+}
 
 /** Besides grants: what all of a gate's grants rely on, and what holds the rules of SSH logins. */
 const SETTING_TYPES = [
@@ -30,6 +38,9 @@ export interface Grant extends Child {
 
 /** A child whose values `status --live` compares with the service. */
 export type Compared = Pick<Grant, "type" | "name" | "props" | "resource">;
+
+/** By each declared grant's name suffix: whether it is the component's own, and not a child that the program has added. */
+export type DeclaredGrants = ReadonlyMap<string, boolean>;
 
 /** The component's grants. Ask only once its constructor has returned. */
 export interface Grants {

@@ -5,41 +5,32 @@
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { hasRealEngine } from "../../../provider/engine/classes/engine";
+import { lookUpIsRefreshed } from "../../../provider/engine/classes/refusal";
 import { digestValues } from "../../../provider/shared/access/grant-values";
+import { formatItems } from "../../../provider/shared/access/text";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { DeployedChild } from "../state/find-deployment";
-import { findDeployed, resolveInputs, type Grant } from "./grants";
+import { findDeployed, type Grant } from "./grants";
 
 type Refreshed = Pick<DeployedChild, "outputs" | "secretNames" | "secretPaths">;
 
 /** The inputs whose change makes another object of a grant. */
-const REPLACING = [
-    "name",
-    "path",
-    "url",
-    "role",
-    "roleName",
-    "backend",
-    "policyArn",
-    "canonicalId",
-    "dataJson",
-    "type",
-    "clusterName",
-    "namespace",
-    "serviceAccount",
-    "loadBalancerArn",
-    "securityGroupId",
-    "referencedSecurityGroupId",
-    "prefixListId",
-    "cidrIpv4",
-    "cidrIpv6",
-];
+const REPLACING =
+    `name path url role roleName backend policyArn canonicalId dataJson type bucket queueUrl function
+    clusterName namespace serviceAccount loadBalancerArn securityGroupId referencedSecurityGroupId prefixListId
+    cidrIpv4 cidrIpv6 metadata.name metadata.namespace roleRef`.split(/\s+/);
 
 /** No refresh reads an invocation. A configuration in Vault only goes with its mount, but is replaced if it differs. */
 const CANNOT_VANISH = /:(Invocation|Endpoint)$/;
 
 /** Hooks need names that are unique in the run, and components of different parents may share theirs. */
 let hookCount = 0;
+
+const watched = new WeakSet<pulumi.Resource>();
+
+export function isWatched(resource: pulumi.Resource): boolean {
+    return watched.has(resource);
+}
 
 export class GrantWrites {
     /** Undefined for a grant that is created. */
@@ -51,6 +42,7 @@ export class GrantWrites {
 
     /** Returns the grant's options with the hooks. */
     public watch(grant: Grant, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
+        watched.add(grant.resource);
         if (!hasRealEngine()) return opts;
         this.#grants.set(`${grant.type} ${grant.name}`, grant);
         this.#hook ??= new pulumi.ResourceHook(
@@ -91,17 +83,26 @@ export class GrantWrites {
         return changes.size === 0 ? children : children.flatMap((child) => changes.get(child) ?? child);
     }
 
-    /** Names the configurations that are replaced although the program leaves them. No hook gets their refreshed values. */
-    public async listRewritten(children: readonly DeployedChild[]): Promise<string[]> {
-        const found = [...this.#before].map(async ([grant, before]) =>
-            before === undefined &&
-            grant.type.endsWith(":Endpoint") &&
-            findDeployed(grant, children) &&
-            (await this.#isUncaused(grant, children))
-                ? `what it means to write ${grant.name} again, which may have changed in Vault (\`pulumi refresh\` lets the next preview compare it)`
-                : [],
+    /** Names what no hook gets as refreshed: a grant that is deleted, and a configuration that is replaced for no cause. */
+    public async listUnseen(
+        { name, parent }: { readonly name: string; readonly parent: pulumi.Resource },
+        children: readonly DeployedChild[],
+        dropped: readonly Pick<Grant, "suffix">[],
+    ): Promise<string[]> {
+        const changes: string[] = [];
+        for (const [grant, before] of this.#before) {
+            const isReplaced = !before && grant.type.endsWith(":Endpoint") && findDeployed(grant, children);
+            if (isReplaced && (await this.#isUncaused(grant, children)))
+                changes.push(`write ${grant.name} again`);
+        }
+        const names = dropped.map(({ suffix }) => `${name}-${suffix}`);
+        const isPreview = hasRealEngine() && pulumi.runtime.isDryRun();
+        if (isPreview && names[0] !== undefined && (await lookUpIsRefreshed(`${names[0]}:refreshed`, parent)))
+            changes.push(`delete ${formatItems(names)}`);
+        return changes.map(
+            (change) =>
+                `what it means to ${change}, which may have changed by hand (\`pulumi refresh\` lets a preview without \`--refresh\` compare it)`,
         );
-        return (await Promise.all(found)).flat();
     }
 
     async #note({ type, name, oldOutputs = {} }: pulumi.ResourceHookArgs): Promise<void> {
@@ -125,10 +126,16 @@ export class GrantWrites {
     /** The engine does not tell a creation from a replacement, so this asks whether the program gives no cause for one. */
     async #isUncaused(grant: Grant, children: readonly DeployedChild[]): Promise<boolean> {
         const stored = findDeployed(grant, children);
-        const keys = REPLACING.filter((key) => grant.props[key] !== undefined);
-        const planned = await resolveInputs(grant, keys);
-        if (keys.some((key) => digestValues(planned[key]) !== digestValues(stored?.outputs[key])))
-            return false;
+        const { all: planned } = await resolvePlanned(grant.props);
+        const differs = (path: string): boolean => {
+            const [value, last] = [planned, stored?.outputs].map((properties) =>
+                path
+                    .split(".")
+                    .reduce<unknown>((part, key) => Reflect.get(new Object(part), key), properties),
+            );
+            return value !== undefined && digestValues(value) !== digestValues(last);
+        };
+        if (REPLACING.some(differs)) return false;
         // A role's policies are replaced with it.
         const role = [...this.#before].find(
             ([{ resource }, before]) => resource === grant.opts.parent && !before,

@@ -11,7 +11,9 @@ import { readRegisteredOutputs } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 import type { GrantWrites } from "./writes";
 
-const PROPERTIES = [...new Set([...ACCESS_PROPERTIES, ...COMPARED_PROPERTIES])];
+const POLICY_PROPERTIES = `blockPublicAcls blockPublicPolicy ignorePublicAcls restrictPublicBuckets
+    roleArn principal sourceArn rules subjects roleRef spec`.split(/\s+/);
+const PROPERTIES = [...new Set([...ACCESS_PROPERTIES, ...COMPARED_PROPERTIES, ...POLICY_PROPERTIES])];
 
 const digestsSchema = z.array(
     z.object({ type: z.string(), suffix: z.string(), values: z.record(z.string(), z.string()) }),
@@ -37,10 +39,23 @@ export interface OtherDrift {
     readonly unseen: readonly string[];
 }
 
-export function findDrift(digests: GrantDigests, children: readonly DeployedChild[]): Drift[] {
+/** @param stored stand in for missing digests, so that a refresh that is not stored still shows */
+export function findDrift(
+    digests: GrantDigests | undefined,
+    stored: readonly DeployedChild[],
+    children: readonly DeployedChild[],
+): Drift[] {
     // Without the state, nothing can be compared.
-    if (children.length === 0) return [];
-    return digests.flatMap(({ values, ...grant }) => {
+    if (stored.length === 0) return [];
+    const known =
+        digests ??
+        stored
+            .filter((child) => !children.includes(child))
+            .map(({ type, suffix, outputs }) => {
+                const values = Object.fromEntries(PROPERTIES.map((key) => [key, digest(outputs[key])]));
+                return { type, suffix, values };
+            });
+    return known.flatMap(({ values, ...grant }) => {
         const outputs = findDeployed(grant, children)?.outputs;
         const properties =
             outputs && Object.keys(values).filter((key) => values[key] !== digest(outputs[key]));
@@ -56,12 +71,13 @@ function digest(value: unknown): string {
 /** Returns the part of the drift that the run overwrites. */
 export async function listUndone(
     drift: readonly Drift[],
-    written: readonly Grant[],
+    grants: readonly Grant[],
+    writes: GrantWrites,
     children: readonly DeployedChild[],
 ): Promise<Drift[]> {
     const undone = drift.map(async (each) => {
-        const [grant, child] = [findDeployed(each, written), findDeployed(each, children)];
-        if (grant === undefined) return [];
+        const [grant, child] = [findDeployed(each, grants), findDeployed(each, children)];
+        if (grant === undefined || !writes.has(grant)) return [];
         const planned = await resolveInputs(grant, each.properties ?? []);
         const properties = each.properties?.filter(
             (key) => digest(planned[key]) !== digest(child?.outputs[key]),
@@ -94,14 +110,15 @@ export function listUndescribed(
  * changes if the engine has written the grant, or if the value is what the program declares.
  */
 export async function advanceDigests(
-    last: GrantDigests,
+    last: GrantDigests | undefined,
     grants: readonly Grant[],
     writes: GrantWrites,
     children: readonly DeployedChild[],
 ): Promise<string> {
+    if (pulumi.runtime.isDryRun()) return "";
     const advance = async (grant: Grant): Promise<GrantDigests> => {
         const { type, suffix, resource, opts } = grant;
-        const [known, deployed] = [findDeployed(grant, last), findDeployed(grant, children)];
+        const [known, deployed] = [findDeployed(grant, last ?? []), findDeployed(grant, children)];
         if ((await valueIfKnown(resource.id)) === undefined) return known ? [known] : [];
         const isWritten = deployed === undefined || writes.has(grant);
         // The engine does not know a grant that has failed.
@@ -130,7 +147,10 @@ export async function advanceDigests(
     );
 }
 
-/** Whether the check has to read the objects, although nothing tells whether they have drifted. */
-export function isUnverified(digests: GrantDigests | undefined, writes: GrantWrites): boolean {
-    return digests === undefined && writes.isAny && pulumi.runtime.isDryRun();
+/** Returns the digests as a secret, because an input may be one. A preview leaves them open, for a saved plan. */
+export async function storeDigests(digests: Promise<unknown>, last: unknown): Promise<unknown> {
+    const next = await digests.catch(() => last).catch(() => undefined);
+    if (next === undefined) return undefined;
+    // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
+    return pulumi.secret(pulumi.runtime.isDryRun() ? pulumi.runtime.unknownValue : next);
 }
