@@ -11,9 +11,7 @@ import {
 } from "../../../provider/shared/https/aws-client";
 import { memoize } from "../../../provider/shared/memo";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
-import { listHsmProbes } from "./aws/hsms";
 import { listAwsProbes } from "./aws/resources";
-import { listSecurityGroupProbes } from "./aws/security-groups";
 import { listWorkerProbes } from "./aws/workers";
 import { listQuorumProbes } from "./cloudhsm";
 import { restoreDeclared } from "./declared";
@@ -43,8 +41,8 @@ const REFRESHED =
 const PROBE_SOURCES = {
     AccountMfa: [listOutscaleProbes],
     FederatedCredentials: [listAwsProbes],
-    HsmCluster: [listHsmProbes, listSecurityGroupProbes],
-    VaultCluster: [listAwsProbes, listSecurityGroupProbes],
+    HsmCluster: [listAwsProbes],
+    VaultCluster: [listAwsProbes],
     "vault:VaultInitialization": [listClusterProbes],
     VaultAccess: [listRoleProbes],
     VaultPki: [listRoleProbes],

@@ -141,7 +141,6 @@ describe("the live status, if one call fails", function () {
                     timeoutMs: TIMEOUT_MS,
                     outscale: {},
                     allowPlainHttp: false,
-                    outputs: new Map(),
                     getAwsApi: createAwsApi,
                 };
                 const { calls } = await replay.record(() => probe.run(context));

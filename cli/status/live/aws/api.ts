@@ -24,6 +24,7 @@ export async function connectToAws(
 ): Promise<AwsApi> {
     const { account, region } = findScope(children);
     const api = getAwsApi(region);
+    if (account === undefined) return api;
     const liveAccount = (await api.call("sts", "GetCallerIdentity", {}))?.Account;
     if (liveAccount === undefined) throw foreignAnswerError("sts:GetCallerIdentity");
     if (account === liveAccount) return api;
@@ -44,6 +45,9 @@ function findScope(children: readonly ExportedResource[]) {
         if (region !== undefined) return { account, region };
         throw invalidInput(undefined, `Unknown AWS partition ${partition}.`, "Upgrade pulumi-portcullis.");
     }
+    // A CloudHSM cluster has no ARN, so only the rules for its clients name the account.
+    const clusterRegion = children.find(({ type }) => type.startsWith("aws:cloudhsmv2/"))?.outputs.region;
+    if (typeof clusterRegion === "string") return { account, region: clusterRegion };
     throw new PortcullisError({
         code: "InvalidInput",
         problem: "The state does not say which AWS account the component is in.",

@@ -1,4 +1,4 @@
-/** Compares the roles, identity providers and resource policies of each component with those in AWS. */
+/** Compares the objects of each component that decide who gets in, and its HSMs, with those in AWS. */
 import { z } from "zod";
 import { COMPONENTS } from "../../../../provider/catalogue";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
@@ -8,6 +8,7 @@ import { added, changed, formatCommand, judgeDrift, type Observations } from "..
 import type { Probe } from "../probe";
 import { connectToAws, type Account } from "./api";
 import { compareOidcProvider, compareSamlProvider } from "./federation";
+import { compareHsms } from "./hsms";
 import { comparePolicies } from "./policy-drift";
 import {
     compareStackPolicy,
@@ -16,6 +17,7 @@ import {
     ATTACHMENT_TYPE,
     ROLE_POLICY_TYPE,
 } from "./roles";
+import { compareGroup, HSM_CLUSTER_TYPE } from "./security-groups";
 
 type Compare = (resource: ExportedResource, account: Account) => Promise<Observations>;
 
@@ -31,6 +33,8 @@ const COMPARISONS: Readonly<Record<string, readonly Compare[]>> = {
     "aws:secretsmanager/secret:Secret": [compareSecret],
     "aws:lambda/function:Function": [compareFunction],
     "aws:s3/bucketPolicy:BucketPolicy": [compareBucketPolicy],
+    "aws:ec2/securityGroup:SecurityGroup": [compareGroup],
+    [HSM_CLUSTER_TYPE]: [compareHsms, compareGroup],
 };
 
 const arnSchema = z.object({ arn: z.string() });
@@ -51,14 +55,14 @@ export function listAwsProbes(stack: readonly ExportedResource[]): readonly Prob
         return {
             component: name,
             topic: "drift",
-            subject: "the roles and policies in AWS",
+            subject: "the objects in AWS",
             run: async (context) => {
                 const account = { ...context, aws: await connectToAws(children, context), children, stack };
                 return judgeDrift(
                     compared.flatMap((resource) =>
                         (COMPARISONS[resource.type] ?? []).map((compare) => compare(resource, account)),
                     ),
-                    "The roles and policies in AWS are as deployed.",
+                    "The objects in AWS are as deployed.",
                 );
             },
         };

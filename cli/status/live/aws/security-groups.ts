@@ -2,15 +2,13 @@
 import { z } from "zod";
 import { foreignAnswerError } from "../../../../provider/aws/api/calls";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
-import { listComponents, parseAll } from "../deployed";
-import { added, changed, judgeDrift, type Observations } from "../drift";
-import type { Probe, ProbeContext, Verdict } from "../probe";
-import { connectToAws, type AwsApi } from "./api";
+import { parseAll, parseOutputs } from "../deployed";
+import { added, changed, type Observations } from "../drift";
+import type { Account, AwsApi } from "./api";
 
 const INGRESS_TYPE = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
 const EGRESS_TYPE = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
-
-const HSM_CLUSTER_TYPE = "aws:cloudhsmv2/cluster:Cluster";
+export const HSM_CLUSTER_TYPE = "aws:cloudhsmv2/cluster:Cluster";
 
 const groupSchema = z.object({ securityGroupId: z.string() });
 const ruleSchema = groupSchema.extend({
@@ -42,57 +40,27 @@ interface Rule {
     readonly peer: string;
 }
 
-export function listSecurityGroupProbes(resources: readonly ExportedResource[]): readonly Probe[] {
-    const components = [
-        ...listComponents(resources, "VaultCluster"),
-        ...listComponents(resources, "HsmCluster"),
-    ];
-    return components
-        .filter(({ children }) =>
-            children.some(({ type }) => [INGRESS_TYPE, HSM_CLUSTER_TYPE].includes(type)),
-        )
-        .map(({ name, children }) => ({
-            component: name,
-            topic: "drift",
-            subject: "the security groups",
-            run: (context) => checkGroups(children, resources, context),
-        }));
-}
-
-async function checkGroups(
-    children: readonly ExportedResource[],
-    stack: readonly ExportedResource[],
-    context: ProbeContext,
-): Promise<Verdict> {
+export async function compareGroup(owner: ExportedResource, { aws, stack }: Account): Promise<Observations> {
     // CloudHSM creates its cluster's group, with rules between the HSMs and for outgoing traffic.
-    const [hsmGroup] = parseAll(children, HSM_CLUSTER_TYPE, groupSchema.extend({ region: z.string() }));
-    const rules = parseAll(children, INGRESS_TYPE, groupSchema);
-    const groupIds = new Set([...rules, hsmGroup ?? []].flat().map((each) => each.securityGroupId));
-    // Only a rule has an ARN, which names the account.
-    const aws =
-        hsmGroup && rules.length === 0
-            ? context.getAwsApi(hsmGroup.region)
-            : await connectToAws(children, context);
-    const compare = async (groupId: string): Promise<Observations> => {
-        const subject = `The security group ${groupId}`;
-        const live = await readLiveRules(aws, groupId);
-        if (live === undefined) return [changed(`${subject} was deleted.`)];
-        const subtract = (rules: readonly Rule[], others: readonly Rule[]): readonly Rule[] =>
-            rules
-                .filter(({ isEgress, peer }) => hsmGroup === undefined || !(isEgress || peer === groupId))
-                .filter((rule) => !others.map(formatRule).includes(formatRule(rule)));
-        const declared = listDeployedRules(stack, groupId);
-        return [
-            ...subtract(declared, live).map((rule) => changed(`${subject} has lost ${formatRule(rule)}.`)),
-            ...subtract(live, declared).map((rule) =>
-                added(
-                    `${subject} has gained ${formatRule(rule)}.`,
-                    `aws ec2 revoke-security-group-${rule.isEgress ? "egress" : "ingress"} --group-id ${groupId} --security-group-rule-ids ${rule.id ?? ""} --region ${aws.region}`,
-                ),
+    const isOfHsms = owner.type === HSM_CLUSTER_TYPE;
+    const groupId = isOfHsms ? parseOutputs(owner, groupSchema).securityGroupId : (owner.id ?? "");
+    const subject = `The security group ${groupId}`;
+    const live = await readLiveRules(aws, groupId);
+    if (live === undefined) return [changed(`${subject} was deleted.`)];
+    const subtract = (rules: readonly Rule[], others: readonly Rule[]): readonly Rule[] =>
+        rules
+            .filter(({ isEgress, peer }) => !isOfHsms || !(isEgress || peer === groupId))
+            .filter((rule) => !others.map(formatRule).includes(formatRule(rule)));
+    const declared = listDeployedRules(stack, groupId);
+    return [
+        ...subtract(declared, live).map((rule) => changed(`${subject} has lost ${formatRule(rule)}.`)),
+        ...subtract(live, declared).map((rule) =>
+            added(
+                `${subject} has gained ${formatRule(rule)}.`,
+                `aws ec2 revoke-security-group-${rule.isEgress ? "egress" : "ingress"} --group-id ${groupId} --security-group-rule-ids ${rule.id ?? ""} --region ${aws.region}`,
             ),
-        ];
-    };
-    return judgeDrift([...groupIds].map(compare), "The rules of the security groups are as deployed.");
+        ),
+    ];
 }
 
 /** Includes the rules that the program adds to the group outside the component. */

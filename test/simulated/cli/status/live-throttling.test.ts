@@ -52,7 +52,7 @@ function serveIam(callsPerSecond: number) {
 
 test("200 roles are checked completely at 15 calls a second", async () => {
     const iam = serveIam(15);
-    const text = "The roles and policies in AWS are as deployed.";
+    const text = "The objects in AWS are as deployed.";
     expect(await checkLive(declareRoles(200))).toEqual(
         ["part-0", "part-1"].map((component) => ({ component, topic: "drift", state: "ok", text })),
     );

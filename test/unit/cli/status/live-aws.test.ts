@@ -95,7 +95,7 @@ describe("a role of FederatedCredentials", () => {
     };
 
     test("has nothing to add if it is as deployed", async () => {
-        const text = "The roles and policies in AWS are as deployed.";
+        const text = "The objects in AWS are as deployed.";
         expect(await checkRole({})).toEqual({ component: "it", topic: "drift", state: "ok", text });
     });
 
@@ -292,7 +292,7 @@ describe("the SSH components", () => {
     };
 
     test.each<[string, string, Replies]>([
-        ["ok", "policies in AWS are as deployed", {}],
+        ["ok", "objects in AWS are as deployed", {}],
         ["attention", "function:signer was deleted", { GetFunction: NOT_FOUND }],
         [
             "attention",
@@ -415,9 +415,10 @@ test.each<[string, string, string | AwsReply]>([
     };
     const type = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
     const rule = declare(type, { ...outputs, arn: toArn("ec2", "rule/1") }, "portcullis:index:VaultCluster");
+    const group = { ...rule, type: "aws:ec2/securityGroup:SecurityGroup", id: "sg-1", outputs: {} };
     const DescribeSecurityGroupRules = [`${describeRule("10.0.0.0/8")}<nextToken>1</nextToken>`, page];
     const text = expect.stringContaining(phrase);
-    expect(await check([rule], { DescribeSecurityGroupRules })).toMatchObject({ state, text });
+    expect(await check([group, rule], { DescribeSecurityGroupRules })).toMatchObject({ state, text });
 });
 
 function describeRule(range: string): string {

@@ -85,7 +85,7 @@ test("`status --live` finds a replaced HSM, and one that a refresh has dropped",
         runHsms(alter);
         return runChecks(state, environment, { outputs });
     };
-    assertFinding(await check((ids) => ids), "keys drift", "ok", /HSMs are as deployed/);
+    assertFinding(await check((ids) => ids), "keys drift", "ok", /are as deployed/);
     assertFinding(await check(replaceLast), "keys drift", "attention", /Run `pulumi refresh`/);
     const dropped = resources.findLast(({ type }) => type.endsWith(":Hsm"));
     const refreshed = resources.filter((each) => each !== dropped);
