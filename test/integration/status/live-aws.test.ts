@@ -97,7 +97,7 @@ describe("the live status of components on AWS", function () {
     before(async function () {
         this.timeout(600_000);
         const found = foundOrSkip(this, await findMoto());
-        const { url } = (moto = await startMoto(found));
+        const { url } = (moto = await startMoto(found, { checksResourceArns: true }));
         call = connectToMoto(found, url);
         const [tls, signer] = [await tlsFiles(), await currentAuthority("Identity provider")];
         resources = await deployToMoto(() => {

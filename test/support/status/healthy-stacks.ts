@@ -67,7 +67,7 @@ function forward(url: string, tls: RequestOptions = {}): Upstream {
 }
 
 export async function deployOnAws(program: Moto, defer: Defer): Promise<Service> {
-    const moto = await startMoto(program);
+    const moto = await startMoto(program, { checksResourceArns: true });
     defer(() => moto.end("SIGKILL"));
     const call = connectToMoto(program, moto.url);
     const [tls, signer] = [await tlsFiles(), await currentAuthority("Identity provider")];

@@ -6,6 +6,7 @@
 - Hosted zone ids start with Z. Auto Scaling's calls to complete or extend a lifecycle action succeed as no-ops.
 - A hosted zone that is created with a VPC is private, without the flag that says so.
 - An OpenID Connect provider's client IDs can be removed.
+- CloudHSM's times are seconds, as the SDK for JavaScript requires, and not text.
 - Multi-region KMS keys work (see moto_kms.py).
 - The access key in ADMINISTRATOR_KEY_ID, if set, is exempt from all policies."""
 import base64
@@ -14,6 +15,7 @@ import os
 import re
 
 from moto.autoscaling.responses import AutoScalingResponse
+from moto.cloudhsmv2.responses import DateTimeEncoder
 from moto.core.authorization import ActionAuthenticatorMixin
 from moto.core.exceptions import AccessDeniedError
 from moto.core.responses import EmptyResult
@@ -177,6 +179,7 @@ def accept_call(response):
 
 
 ActionAuthenticatorMixin._authenticate_and_authorize_action = check_unless_administrator
+DateTimeEncoder.default = lambda _encoder, time: time.timestamp()
 DynamoHandler._determine_resource = get_table_arn
 IAMPolicyStatement._check_principal = is_trusted
 IAMRequest._create_aws_request = create_request
