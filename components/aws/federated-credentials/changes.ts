@@ -173,7 +173,6 @@ export function declareSignIn(
         Object.fromEntries(rights),
         Object.fromEntries(adoptedBoundaries),
     );
-    const hasDocuments = Object.values(documented.rights).some((role) => role.documents !== undefined);
     return {
         args,
         inputs: { ...inputs, dates, earlierChecks },
@@ -212,7 +211,7 @@ export function declareSignIn(
                 args.guard && ["guard.breakGlass", "recorded", args.guard.breakGlass, BREAK_GLASS],
                 ...listRoleSettings([...managed.values()], args.tags, children, policies),
                 compareGuard(args, children),
-                hasDocuments && recordDocuments(documented.listPolicies()),
+                recordDocuments(documented.listPolicies()),
             ];
         },
         describe: (values, policies) => ({
