@@ -100,12 +100,6 @@ export class DevelopmentVault extends Component {
         this.environment = pulumi
             .all([address, files])
             .apply(([url, paths]) => formatEnvironment(url, serverName, paths));
-        this.registerOutputs({
-            url: this.url,
-            loadBalancerDnsName: this.loadBalancerDnsName,
-            caBundle: this.caBundle,
-            signPath: this.signPath,
-            environment: this.environment,
-        });
+        this.registerOutputs(this.collectOutputs());
     }
 }

@@ -1,6 +1,7 @@
 /** Looks up the objects that a component is about to write in Vault, and refuses all that are not its own at once. */
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../../provider/shared/errors";
+import { groupBy } from "../../../provider/shared/group-by";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { warn } from "../../shared/warn";
@@ -69,15 +70,13 @@ function describeConflict(claim: Claim, ownership: Ownership): string | undefine
 }
 
 function describeFailures(decided: readonly { claim: Claim; ownership: Ownership }[]): string | undefined {
-    const objectsByReason = new Map<string, string[]>();
-    for (const { claim, ownership } of decided) {
-        if (ownership.status !== "unknown") continue;
-        const reason = ownership.reason.replaceAll(/\s+/g, " ").trim();
-        const what = claim.what.charAt(0).toLowerCase() + claim.what.slice(1);
-        objectsByReason.set(reason, [...(objectsByReason.get(reason) ?? []), what]);
-    }
-    const lines = [...objectsByReason].map(
-        ([reason, objects]) => `- ${[...new Set(objects)].join(", ")}: ${reason}`,
+    const failures = decided.flatMap(({ claim: { what }, ownership }) =>
+        ownership.status === "unknown"
+            ? { what: what.charAt(0).toLowerCase() + what.slice(1), reason: ownership.reason }
+            : [],
+    );
+    const lines = [...groupBy(failures, ({ reason }) => reason.replaceAll(/\s+/g, " ").trim())].map(
+        ([reason, same]) => `- ${[...new Set(same.map(({ what }) => what))].join(", ")}: ${reason}`,
     );
     if (lines.length === 0) return undefined;
     return `These objects could not be looked up in Vault, and may be somebody else's:\n${lines.join("\n")}`;

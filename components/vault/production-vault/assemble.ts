@@ -131,10 +131,6 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
                 { ...inVault, dependsOn: issuer.__lastChild },
             ),
     );
-    return {
-        authority,
-        cluster,
-        providerAddress,
-        running: { authority, cluster, initialization, provider, issuer, access },
-    };
+    const running = { authority, cluster, initialization, provider, issuer, access };
+    return { authority, cluster, providerAddress, running };
 }

@@ -15,27 +15,16 @@ export function orEmpty<T>(output: pulumi.Output<T | undefined> | undefined, emp
 
 export function buildEmptyWorkloads(args: ProductionSettings): Record<string, WorkloadsAccess> {
     const empty = pulumi.output("");
-    const role = {
-        mount: "",
-        role: empty,
-        audience: empty,
-        namespace: "",
-        serviceAccount: "",
-        discoveryUrl: empty,
-    };
-    return Object.fromEntries(
-        Object.entries(args.access?.workloads ?? {}).map(
-            ([label, { issuerRoles = listIssuerRoles(args), roles = {} }]) => [
-                label,
-                {
-                    mount: "",
-                    roles: Object.fromEntries(
-                        [...issuerRoles, ...Object.keys(roles)].map((name) => [name, role]),
-                    ),
-                },
-            ],
-        ),
-    );
+    const account = { namespace: "", serviceAccount: "" };
+    const role = { mount: "", role: empty, audience: empty, ...account, discoveryUrl: empty };
+    const clusters = Object.entries(args.access?.workloads ?? {}).map(([label, cluster]) => {
+        const names = [
+            ...(cluster.issuerRoles ?? listIssuerRoles(args)),
+            ...Object.keys(cluster.roles ?? {}),
+        ];
+        return [label, { mount: "", roles: Object.fromEntries(names.map((name) => [name, role])) }] as const;
+    });
+    return Object.fromEntries(clusters);
 }
 
 export function buildEmptyAppRoles({ issuer = {} }: ProductionSettings): Partial<AppRoles> {

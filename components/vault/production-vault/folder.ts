@@ -3,7 +3,7 @@ import { lstatSync, readdirSync } from "node:fs";
 import { extname, isAbsolute, posix, relative, sep } from "node:path";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import { getSystemCode } from "../../../provider/shared/error-code";
+import { errorCode } from "../../../provider/shared/error-code";
 import { expandHome } from "../../../provider/shared/files/location";
 import { decodeLeniently } from "../../../provider/shared/input/encoding";
 import { readFileBytes } from "../../../provider/shared/input/file-text";
@@ -76,15 +76,12 @@ export function readFolder(name: string, args: ProductionSettings): Folder {
 }
 
 /** Lists the missing files of administrators and share holders. The first run does without them. */
-export function listAwaitedFiles({
-    administrators,
-    shareHolders = [],
-}: Folder): readonly (readonly [path: string, what: string])[] {
+export function listAwaitedFiles(folder: Folder): readonly (readonly [path: string, what: string])[] {
     const listMissing = (files: Folder["administrators"], what: string) =>
         files.flatMap((file) => (file === undefined || exists(file) ? [] : [[file.path, what] as const]));
     return [
-        ...listMissing(administrators, "an administrator's certificate"),
-        ...listMissing(shareHolders, "a share holder's PGP public key"),
+        ...listMissing(folder.administrators, "an administrator's certificate"),
+        ...listMissing(folder.shareHolders ?? [], "a share holder's PGP public key"),
     ];
 }
 
@@ -125,7 +122,7 @@ function listFiles(name: string, folder: string): readonly string[] {
     try {
         return readdirSync(folder).sort();
     } catch (error) {
-        const reason = `Cannot read the folder ${folder} (${getSystemCode(error) ?? "unknown error"}). Correct the path or, for a new Vault, create the folder.`;
+        const reason = `Cannot read the folder ${folder} (${errorCode(error)}). Correct the path or, for a new Vault, create the folder.`;
         throw invalidArgsError("ProductionVault", name, [{ property: "folder", reason }]);
     }
 }
@@ -146,8 +143,6 @@ function readPublicFile(path: string, failures: CheckFailure[]): PublicFile {
         return { path, content: isBinary ? bytes.toString("base64") : text.replaceAll("\uFEFF", "") };
     } catch (error) {
         if (error instanceof InputRefused) return refuse(`The file ${error.reason}. ${error.remedy}`);
-        return refuse(
-            `The file cannot be read (${getSystemCode(error) ?? "unknown error"}). Restore it, or make it readable.`,
-        );
+        return refuse(`The file cannot be read (${errorCode(error)}). Restore it, or make it readable.`);
     }
 }

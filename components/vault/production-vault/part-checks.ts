@@ -67,32 +67,22 @@ function checkParts(name: string, args: ProductionSettings, folder: Folder): rea
         auditDevices: UNKNOWN,
         ...buildInitializationArgs(args, folder, UNKNOWN),
     };
+    const authority = buildAuthorityArgs(args, folder);
+    const cluster = { ...buildClusterArgs(args), tls: UNKNOWN };
+    const issuer = { ...buildIssuerArgs(args, folder), address: UNKNOWN };
+    const access = { ...buildAccessArgs(args, {}), address: UNKNOWN };
     return [
         ...check("authority", () =>
-            findPartFailures(
-                "OfflineAuthority",
-                buildAuthorityArgs(args, folder),
-                createAuthoritySchema(name),
-            ),
+            findPartFailures("OfflineAuthority", authority, createAuthoritySchema(name)),
         ),
-        ...check("cluster", () =>
-            findPartFailures(
-                "VaultCluster",
-                { ...buildClusterArgs(args), tls: UNKNOWN },
-                createClusterSchema(name),
-            ),
-        ),
+        ...check("cluster", () => findPartFailures("VaultCluster", cluster, createClusterSchema(name))),
         ...check("initialization", () => [
             ...checkInputs(initializationSchema, initialization, (planned) =>
                 validateInitialization(planned, {}),
             ).failures,
             ...findServerAdministrators(initialization.administrators, folder, new Date()),
         ]),
-        ...check("issuer", () =>
-            findPartFailures("VaultPki", { ...buildIssuerArgs(args, folder), address: UNKNOWN }, pkiSchema),
-        ),
-        ...check("access", () =>
-            findPartFailures("VaultAccess", { ...buildAccessArgs(args, {}), address: UNKNOWN }, accessSchema),
-        ),
+        ...check("issuer", () => findPartFailures("VaultPki", issuer, pkiSchema)),
+        ...check("access", () => findPartFailures("VaultAccess", access, accessSchema)),
     ];
 }

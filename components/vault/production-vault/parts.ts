@@ -9,11 +9,8 @@ import type { ProductionSettings } from "./args";
 
 type RoleName = keyof PkiWorkloadRoles;
 
-export function listServerNames({
-    authority,
-    serverName,
-}: Pick<ProductionSettings, "authority" | "serverName">): string[] {
-    return authority?.server?.dnsNames ?? [serverName];
+export function listServerNames(args: Pick<ProductionSettings, "authority" | "serverName">): string[] {
+    return args.authority?.server?.dnsNames ?? [args.serverName];
 }
 
 export function listIssuerRoles({ issuer }: Pick<ProductionSettings, "issuer">): readonly RoleName[] {
@@ -65,30 +62,10 @@ export function buildAuthorityArgs(
 }
 
 export function buildClusterArgs(args: ProductionSettings): Omit<VaultClusterArgs, "tls"> {
-    const {
-        product,
-        binary,
-        serverName,
-        subnetIds,
-        clients,
-        privateZoneId,
-        deletionProtection,
-        address,
-        cluster,
-    } = args;
-    const upgrades = { ...cluster?.upgrades, address };
-    return {
-        ...cluster,
-        mode: "ha",
-        product,
-        binary,
-        serverName,
-        subnetIds,
-        clients,
-        privateZoneId,
-        deletionProtection,
-        upgrades,
-    };
+    const { product, binary, serverName, subnetIds, clients, privateZoneId, deletionProtection } = args;
+    const topLevel = { product, binary, serverName, subnetIds, clients, privateZoneId, deletionProtection };
+    const upgrades = { ...args.cluster?.upgrades, address: args.address };
+    return { ...args.cluster, mode: "ha", ...topLevel, upgrades };
 }
 
 /** @param missing stands for a missing file. There is none from the second run on. */
@@ -112,11 +89,8 @@ export function buildIssuerArgs(
     { signed, isServerSigned }: Folder,
 ): Omit<VaultPkiArgs, "address"> {
     const { organization, country, domains, allowImpersonationOf, deletionProtection } = args;
-    const [issuer, intermediate, root = ""] = [
-        signed.issuer.content,
-        signed.intermediate.content,
-        signed.root.content,
-    ];
+    const issuer = isServerSigned ? signed.issuer.content : undefined;
+    const parents = { intermediate: signed.intermediate.content, root: signed.root.content ?? "" };
     return {
         commonName: `${organization} Vault Issuer`,
         workloads: {},
@@ -127,7 +101,7 @@ export function buildIssuerArgs(
         domains,
         allowImpersonationOf,
         deletionProtection,
-        signed: isServerSigned && issuer !== undefined ? { issuer, intermediate, root } : undefined,
+        signed: issuer === undefined ? undefined : { issuer, ...parents },
     };
 }
 

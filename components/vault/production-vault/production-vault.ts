@@ -121,29 +121,9 @@ export class ProductionVault extends Component {
         this.revocationLists = parsed.authority?.revocation === undefined ? {} : folder.lists;
         this.providerAddress = orEmpty(providerAddress, "");
         this.registerOutputs({
+            ...this.collectOutputs(),
             // Waiting here keeps the program running until the arguments of later runs are checked too.
             stage: resolvePlanned(parsed).then(() => this.stage),
-            clusterStage: this.clusterStage,
-            requests: this.requests,
-            issuerRequest: this.issuerRequest,
-            url: this.url,
-            loadBalancerDnsName: this.loadBalancerDnsName,
-            caBundle: this.caBundle,
-            validCertificates: this.validCertificates,
-            publishedLists: this.publishedLists,
-            shares: this.shares,
-            shareChange: this.shareChange,
-            formerShares: this.formerShares,
-            kmsKeyArn: this.kmsKeyArn,
-            kmsReplicaArns: this.kmsReplicaArns,
-            signPath: this.signPath,
-            limits: this.limits,
-            workloads: this.workloads,
-            approles: this.approles,
-            nodes: this.nodes,
-            certificates: this.certificates,
-            revocationLists: this.revocationLists,
-            providerAddress: this.providerAddress,
         });
     }
 

@@ -49,10 +49,8 @@ function readConfiguredFiles(): Record<"certFile" | "keyFile", string> | undefin
     const [certificate, key] = [config.get("vaultClientCert"), config.get("vaultClientKey")];
     if (!certificate && !key) return undefined;
     // As for VaultInitialization, each setting falls back to its variable.
-    const [certFile, keyFile] = [
-        certificate ?? process.env.VAULT_CLIENT_CERT,
-        key ?? process.env.VAULT_CLIENT_KEY,
-    ];
+    const certFile = certificate ?? process.env.VAULT_CLIENT_CERT;
+    const keyFile = key ?? process.env.VAULT_CLIENT_KEY;
     return certFile && keyFile
         ? { certFile: toPortablePath(certFile), keyFile: toPortablePath(keyFile) }
         : undefined;

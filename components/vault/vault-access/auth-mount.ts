@@ -1,4 +1,4 @@
-/** Declares an auth method of VaultAccess and its configuration. */
+/** Declares an auth method of VaultAccess with its configuration and its roles. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { ResourceChain } from "../../shared/chain";
@@ -38,8 +38,10 @@ export function createAuthMount(
 ): Vault.AuthBackend {
     const { AuthBackend, generic } = loadVault("VaultAccess");
     const mountArgs = { type, path, description: owner.then((urn) => markDescription(description, urn)) };
-    const mount = chain.add(
-        (opts) => new AuthBackend(`${name}-auth-${path}`, mountArgs, opts),
+    const mount = chain.create(
+        AuthBackend,
+        `${name}-auth-${path}`,
+        mountArgs,
         applyTakeover(takeover, `auth-${path}`),
     );
     const configArgs = {
@@ -50,10 +52,18 @@ export function createAuthMount(
         // Vault has no call for it. The configuration goes with the mount.
         disableDelete: true,
     };
-    chain.add(
-        (opts) => new generic.Endpoint(`${name}-config-${path}`, configArgs, opts),
-        // The provider records a failed update as done, whereas a failed creation is tried again.
-        { replaceOnChanges: ["dataJson"] },
-    );
+    // The provider records a failed update as done, whereas a failed creation is tried again.
+    chain.create(generic.Endpoint, `${name}-config-${path}`, configArgs, { replaceOnChanges: ["dataJson"] });
     return mount;
+}
+
+export function declareRole(
+    { name, chain, takeover }: AccessContext,
+    backend: string,
+    roleName: string,
+    fields: RoleFields,
+): pulumi.Resource {
+    const [{ jwt }, suffix] = [loadVault("VaultAccess"), `role-${backend}.${roleName}`];
+    const args = { backend, roleName, ...fields };
+    return chain.create(jwt.AuthBackendRole, `${name}-${suffix}`, args, applyTakeover(takeover, suffix));
 }

@@ -13,16 +13,13 @@ export function isMistakenEksIssuer(issuer: string): boolean {
 }
 
 export function warnOfFixedKeys(
-    {
-        label,
-        issuer,
-        publicKeys,
-    }: Pick<VaultWorkloadsArgs, "issuer" | "publicKeys"> & { readonly label: string },
+    label: string,
+    cluster: Omit<VaultWorkloadsArgs, "roles">,
     parent: pulumi.Resource,
 ): void {
-    if (publicKeys === undefined) return;
+    if (cluster.publicKeys === undefined) return;
     const warning = `${nameProperty(`workloads["${label}"].publicKeys`)}: EKS replaces its signing key every seven days, and its workloads are then locked out. Leave this out, and let Vault's nodes reach the issuer.`;
-    pulumi.output(issuer).apply((url) => {
+    pulumi.output(cluster.issuer).apply((url) => {
         if (ISSUER.test(url)) warn(warning, parent);
     });
 }

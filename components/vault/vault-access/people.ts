@@ -4,7 +4,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { createLabelAliases } from "../../shared/labels";
 import { withoutDependencies } from "../../shared/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
-import { createAuthMount, type AccessContext, type RoleFields } from "./auth-mount";
+import { type AccessContext, createAuthMount, declareRole, type RoleFields } from "./auth-mount";
 import { applyTakeover } from "../vault-pki/transforms";
 import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
@@ -42,7 +42,7 @@ export function createPeople(
     clientSecret: pulumi.Input<string>,
     redirectUris: pulumi.Output<string[]>,
 ): void {
-    const { name, chain, takeover, whenValid } = context;
+    const { whenValid } = context;
     const { mount: path, groupsClaim, mfa, groups } = people;
     const mount = createAuthMount(context, {
         type: "oidc",
@@ -57,8 +57,6 @@ export function createPeople(
         },
     });
     const roleArgs = {
-        backend: path,
-        roleName: PEOPLE_ROLE,
         ...buildPeopleFields(people),
         allowedRedirectUris: redirectUris,
         // Never empty: the provider would then leave the last scopes in place.
@@ -73,12 +71,8 @@ export function createPeople(
             ...(mfa && { [mfa.claim]: mfa.values.join(",") }),
         },
     };
-    const { jwt } = loadVault("VaultAccess");
     // The role comes before the groups: an update that requires MFA and grants more must not grant it without MFA first.
-    chain.add(
-        (opts) => new jwt.AuthBackendRole(`${name}-role-${path}.${PEOPLE_ROLE}`, roleArgs, opts),
-        applyTakeover(takeover, `role-${path}.${PEOPLE_ROLE}`),
-    );
+    declareRole(context, path, PEOPLE_ROLE, roleArgs);
     createGroups(context, people, mount.accessor);
 }
 
@@ -111,7 +105,7 @@ function createGroups(
             policies: whenValid(policies).apply((names) => normalizePolicies(names, administrators)),
             metadata: { owner, group: claimValue },
         };
-        const group = chain.add((opts) => new identity.Group(`${name}-group-${label}`, groupArgs, opts), {
+        const group = chain.create(identity.Group, `${name}-group-${label}`, groupArgs, {
             ...applyTakeover(takeover, `group-${label}`),
             aliases: groupAliases(`group-${label}`),
             // Vault remembers a group's members until they sign in again. They must not pass to another group.
@@ -122,7 +116,7 @@ function createGroups(
             mountAccessor: withoutDependencies(mountAccessor),
             canonicalId: withoutDependencies(group.id),
         };
-        chain.add((opts) => new identity.GroupAlias(`${name}-members-${label}`, aliasArgs, opts), {
+        chain.create(identity.GroupAlias, `${name}-members-${label}`, aliasArgs, {
             ...applyTakeover(takeover, `members-${label}`),
             aliases: memberAliases(`members-${label}`),
             // An alias goes with its group, and Vault allows each name only once.

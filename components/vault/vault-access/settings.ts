@@ -1,6 +1,7 @@
 /** Arranges VaultAccess's checked arguments as sorted lists, and converts them to what Vault stores. */
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
+import { sortBy, sortDistinct } from "../../../provider/shared/group-by";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
 import type { Settings } from "../../shared/arguments/schema";
 import type { VaultAccessArgs } from "./args";
@@ -51,13 +52,13 @@ export function resolveAccessSettings({ address, oidc, groups, workloads }: Args
 
 /** Sorts by key, so that reordering a map in the program changes nothing. */
 function sortEntries<Value>(map: Readonly<Record<string, Value>>): [string, Value][] {
-    return Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1));
+    return sortBy(Object.entries(map), ([key]) => [key]);
 }
 
 /** Returns policy names as Vault stores them: in lower case, sorted, each once. */
 export function normalizePolicies(policies: readonly string[], administrators = false): string[] {
     const names = [...policies, ...(administrators ? [ADMINISTRATOR_POLICY] : [])];
-    return [...new Set(names.map((name) => name.toLowerCase()))].sort();
+    return sortDistinct(names.map((name) => name.toLowerCase()));
 }
 
 /** Returns the scopes that Vault requests besides "openid". */

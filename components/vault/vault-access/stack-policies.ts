@@ -61,13 +61,8 @@ export async function warnOfMissingPolicies(context: PolicyContext, settings: Ac
 }
 
 function listPolicies(gates: readonly Gate[]): readonly string[] {
-    return [
-        ...new Set(
-            gates.flatMap(({ entries }) =>
-                entries.flatMap(({ conditions }) => readCondition(conditions.policy) ?? []),
-            ),
-        ),
-    ];
+    const entries = gates.flatMap((gate) => gate.entries);
+    return entries.flatMap(({ conditions }) => readCondition(conditions.policy) ?? []);
 }
 
 /** Maps those names that are of a deployed resource to its name in this run, or to undefined if it does not appear. */

@@ -49,7 +49,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         loadVault("VaultAccess");
         const settings = resolveAccessSettings(parsed);
         const { address, people, clusters } = settings;
-        for (const cluster of clusters) warnOfFixedKeys(cluster, this);
+        for (const { label, roles, ...cluster } of clusters) warnOfFixedKeys(label, cluster, this);
         warnAboutBundle(this, "oidc.caBundle", people?.caBundle);
         for (const { label, caBundle, publicKeys } of clusters)
             if (publicKeys === undefined) warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
@@ -126,8 +126,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         );
         this.namespace = pulumi.output(namespace);
         this.registerOutputs({
-            redirectUris: this.redirectUris,
-            workloads: this.workloads,
+            ...this.collectOutputs(),
             // Waiting here keeps the program running until the policies have been looked up.
             namespace: passed
                 .then(() => warnOfMissingPolicies(deployed, settings))

@@ -1,11 +1,9 @@
 /** Declares the JWT auth method of a Kubernetes cluster, and a role for each of its service accounts. */
 import * as pulumi from "@pulumi/pulumi";
 import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
-import { loadVault } from "../vault-pki/vault";
 import type { WorkloadsByLabel } from "./args";
-import { createAuthMount, type AccessContext, type RoleFields } from "./auth-mount";
+import { type AccessContext, createAuthMount, declareRole, type RoleFields } from "./auth-mount";
 import { listKeyPems } from "./public-keys";
-import { applyTakeover } from "../vault-pki/transforms";
 import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";
@@ -85,15 +83,9 @@ export function buildWorkloadFields({ tokenTtl }: Pick<RoleSettings, "tokenTtl">
     return { roleType: "jwt", userClaim: "sub", ...tokens };
 }
 
-function createRole(
-    { name, chain, takeover, whenValid }: AccessContext,
-    mount: string,
-    settings: RoleSettings,
-): pulumi.Output<string> {
-    const { jwt } = loadVault("VaultAccess");
-    const args = {
-        backend: mount,
-        roleName: settings.role,
+function createRole(context: AccessContext, mount: string, settings: RoleSettings): pulumi.Output<string> {
+    const { whenValid } = context;
+    const { urn } = declareRole(context, mount, settings.role, {
         ...buildWorkloadFields(settings),
         boundSubject: formatSubject(settings),
         boundAudiences: [settings.audience],
@@ -101,11 +93,7 @@ function createRole(
             cidrs === undefined ? [] : [...normalizeBoundCidrs(cidrs, "boundCidrs").forTokens],
         ),
         tokenPolicies: whenValid(settings.policies).apply((policies) => normalizePolicies(policies)),
-    };
-    const { urn } = chain.add(
-        (opts) => new jwt.AuthBackendRole(`${name}-role-${mount}.${settings.role}`, args, opts),
-        applyTakeover(takeover, `role-${mount}.${settings.role}`),
-    );
+    });
     // Unlike `roleName`, a URN is known before Vault exists. In YAML, one unknown field would hide the whole role.
     return urn.apply(() => settings.role);
 }

@@ -3,35 +3,29 @@ import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
 import { createRuleContext } from "../../shared/event-rules";
-import type { ArnScope } from "../../shared/iam-policies";
 import { createKeyAlarms } from "../key-alarms";
 import type { CopyStorage } from "./copy/storage";
+import type { ParsedBackupArgs } from "./schema";
 import { aws } from "./storage/aws";
 
 /** EventBridge's names have at most 64 characters, and those of the children add a suffix, a region and a random part. */
 const MAX_NAME_LENGTH = 22;
 const DIGEST_LENGTH = 8;
 
-interface BackupKeys {
-    /** The first bucket's region, which need not be the provider's. */
-    readonly region: string;
-    readonly location: pulumi.Output<ArnScope>;
-    readonly keyArn: pulumi.Output<string>;
-    readonly copy: CopyStorage | undefined;
-    readonly permissionsBoundary: pulumi.Input<string> | undefined;
-}
-
+/** @param region the first bucket's, which need not be the provider's */
 export function createBackupAlarms(
     context: ComponentContext,
+    { region, permissionsBoundary }: ParsedBackupArgs,
     topicArn: pulumi.Output<string>,
-    { region, location, keyArn, copy, permissionsBoundary }: BackupKeys,
+    { location, kmsKeyArn }: Pick<CopyStorage, "location" | "kmsKeyArn">,
+    copy: CopyStorage | undefined,
 ): void {
     const name = shortenName(context.name);
     createKeyAlarms(
         createRuleContext({ ...context, name, aws, region, topicArn, scope: location, permissionsBoundary }),
         "A key of Vault's snapshots",
         {
-            arns: copy === undefined ? [keyArn] : [keyArn, copy.kmsKeyArn],
+            arns: copy === undefined ? [kmsKeyArn] : [kmsKeyArn, copy.kmsKeyArn],
             otherRegions: copy === undefined || copy.settings.region === region ? [] : [copy.settings.region],
         },
     );

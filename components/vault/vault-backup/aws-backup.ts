@@ -3,16 +3,14 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
 import { withMockFallback } from "../../shared/mock-fallback";
-import { warn } from "../../shared/warn";
 import { createBackupAlarms } from "./alarms";
 import { createCopyStorage } from "./copy/storage";
-import { drillImageWarning } from "./jobs/drill-server";
 import type { Workloads } from "./jobs/workloads";
 import type { ParsedBackupArgs } from "./schema";
 import type { BackupSettings } from "./settings";
 import { aws } from "./storage/aws";
 import { createBackupStorage } from "./storage/bucket";
-import { BASE_ROLE_PURPOSES, createIdentity, type RolePurpose } from "./storage/identity";
+import { createIdentity, type RolePurpose } from "./storage/identity";
 import type { BackupLocation } from "./storage/policies";
 
 export function createAwsBackup(
@@ -30,9 +28,10 @@ export function createAwsBackup(
         parsed.copyTo &&
         settings.copy &&
         createCopyStorage(context, parsed.copyTo, settings.copy, location, gate);
+    const original = { location, kmsKeyArn: key.arn };
     const drillCopy = parsed.drill?.source === "copy" ? copy : undefined;
     const createRole = (purpose: RolePurpose) => {
-        const source = (purpose === "drill" ? drillCopy : undefined) ?? { location, kmsKeyArn: key.arn };
+        const source = (purpose === "drill" ? drillCopy : undefined) ?? original;
         const usesBoth = copy !== undefined && (purpose === "restore" || purpose === "copy");
         return createIdentity(context, purpose, {
             args: parsed,
@@ -45,13 +44,9 @@ export function createAwsBackup(
                 : undefined,
         });
     };
-    const roles = {
-        save: createRole("save"),
-        prune: createRole("prune"),
-        restore: createRole("restore"),
-    };
+    const roles = { save: createRole("save"), prune: createRole("prune"), restore: createRole("restore") };
     // The IAM resources that must exist before pods can use these three roles.
-    const grants = BASE_ROLE_PURPOSES.flatMap((purpose) => roles[purpose].grants);
+    const grants = Object.values(roles).flatMap((role) => role.grants);
 
     const prerequisites = workloads.createPrerequisites();
     const beforeJobs = [...bucketConfig, ...grants, ...prerequisites];
@@ -61,23 +56,12 @@ export function createAwsBackup(
     if (copy && copyRole) workloads.createCopyJob(copyRole, copy, [...bucketConfig, ...prerequisites]);
     const drillRole = settings.drill && createRole("drill");
     if (settings.drill && drillRole) {
-        pulumi.output(settings.drill.image).apply((image) => {
-            const warning = drillImageWarning(image);
-            if (warning !== undefined) warn(warning, context.parent);
-        });
         workloads.createDrill(settings.drill, drillRole, [
             ...(drillCopy?.bucketConfig ?? bucketConfig),
             ...prerequisites,
         ]);
     }
-    const keys = {
-        region: settings.region,
-        location,
-        keyArn: key.arn,
-        copy,
-        permissionsBoundary: parsed.permissionsBoundary,
-    };
-    if (parsed.alarms) createBackupAlarms(context, gate(parsed.alarms.topicArn), keys);
+    if (parsed.alarms) createBackupAlarms(context, parsed, gate(parsed.alarms.topicArn), original, copy);
     return { bucket, key, copy, roles: { ...roles, copy: copyRole, drill: drillRole } };
 }
 

@@ -4,9 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { mayGoWithoutState, WITHOUT_STATE } from "../../../provider/engine/engine-names";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { MAX_CLUSTER_NAME_LENGTH } from "../../../provider/vault/snapshot/names";
 import { readJobSetting } from "../../../workloads/vault/snapshot-jobs/job-settings";
+import { refuseArgument } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 import { readLastOutputs } from "../../shared/state/read-state";
 import type { ParsedBackupArgs } from "./schema";
@@ -39,9 +39,7 @@ export async function chooseFolder(
     const isStateIgnored = children.length === 0 && mayGoWithoutState();
     if (chosen === undefined && (isStateIgnored || adopt === true)) {
         const reason = `With ${isStateIgnored ? WITHOUT_STATE : "adopt"}, the folder of the existing snapshots is not known, and the jobs could not read them from another. Set ${nameArgument("clusterName")} to the folder that they are in, as \`aws s3 ls\` shows it for their bucket, without prefix and slash.`;
-        await guard(() =>
-            Promise.reject(invalidArgsError(kind, name, [{ property: "clusterName", reason }])),
-        );
+        await refuseArgument({ kind, name, guard }, "clusterName", reason);
     }
     return { clusterName: chosen ?? own, savedBy: readDeployed("SAVED_BY") ?? stored?.savedBy ?? own };
 }

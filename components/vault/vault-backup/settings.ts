@@ -83,7 +83,6 @@ export function resolveBackupSettings(
         maxPruneAgeSeconds: resolveAlertAgeSeconds(alerts?.maxPruneAge, retention.schedule, PRUNE_TIMEOUT_MS),
         drill: drill && {
             ...drill,
-            image: drill.image,
             timeoutSeconds: parseDuration(drill.timeout) / 1_000,
             maxAgeSeconds: resolveAlertAgeSeconds(
                 alerts?.maxDrillAge,

@@ -1,7 +1,7 @@
 /** Refuses updates of a deployed VaultBackup that would move its snapshots or break a job's login to Vault. */
 import * as pulumi from "@pulumi/pulumi";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
+import { refuseArgument } from "../../shared/guard";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
 import { isObject } from "../../shared/arguments/type-guards";
 import { locatePage } from "../../../provider/shared/manual";
@@ -40,9 +40,7 @@ async function refuseDroppedBucket(deployed: DeployedContext, args: ParsedBackup
     const bucket = children.find(({ suffix }) => suffix === "bucket" || suffix === "copy-bucket");
     if (bucket === undefined) return;
     const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for ${spellArgument("existingBucket")}. See "Move from AWS" in ${locatePage("docs/operate/snapshots.md")}.`;
-    await deployed.guard(() => {
-        throw invalidArgsError(deployed.kind, deployed.name, [{ property: "existingBucket", reason }]);
-    });
+    await refuseArgument(deployed, "existingBucket", reason);
 }
 
 /** Refuses another region for the deployed copy. Its replacement would fail halfway, since bucket names are global. */
@@ -54,9 +52,7 @@ async function refuseMovedCopy(deployed: DeployedContext, copy: CopySettings | u
     if (planned === undefined || bucket !== planned || typeof region !== "string" || region === copy.region)
         return;
     const reason = `The bucket ${planned} is in ${region}, and S3 cannot move it. Remove ${spellArgument("copyTo")} as "Copy the snapshots" in ${locatePage("docs/operate/snapshots.md")} describes, and then add it again with the new region and another ${spellArgument("bucketName")}.`;
-    await deployed.guard(() => {
-        throw invalidArgsError(deployed.kind, deployed.name, [{ property: "copyTo.region", reason }]);
-    });
+    await refuseArgument(deployed, "copyTo.region", reason);
 }
 
 /**
@@ -75,13 +71,8 @@ async function refuseOwnedSecrets(deployed: DeployedContext, args: ParsedBackupA
         const metadata = children.find(({ suffix }) => suffix === child)?.outputs.metadata;
         if (!isObject(metadata) || metadata.namespace !== args.namespace) continue;
         if (metadata.name !== (await valueIfKnown(pulumi.output(secretName)))) continue;
-        await deployed.guard(() => {
-            throw invalidArgsError(deployed.kind, deployed.name, [
-                {
-                    property: `${property}.appRole.secretName`,
-                    reason: "This Secret belongs to the ExternalSecret that the update deletes, and would be deleted with it. Put the credentials into a Secret with another name.",
-                },
-            ]);
-        });
+        const reason =
+            "This Secret belongs to the ExternalSecret that the update deletes, and would be deleted with it. Put the credentials into a Secret with another name.";
+        await refuseArgument(deployed, `${property}.appRole.secretName`, reason);
     }
 }

@@ -143,17 +143,10 @@ export class VaultBackup extends Component {
         // `status` takes stored outputs for a finished deployment, and without AWS none would wait for a resource.
         const jobs = pulumi.all(workloads.finalResources.map(({ urn }) => urn));
         this.registerOutputs({
+            ...this.collectOutputs(),
             bucketName: isOnAws ? this.bucketName : jobs.apply(() => settings.bucketName),
             clusterName: jobs.apply(() => this.clusterName),
             savedBy: jobs.apply(() => this.savedBy),
-            kmsKeyArn: this.kmsKeyArn,
-            writerRoleArn: this.writerRoleArn,
-            retentionRoleArn: this.retentionRoleArn,
-            restoreRoleArn: this.restoreRoleArn,
-            drillRoleArn: this.drillRoleArn,
-            copyBucketName: this.copyBucketName,
-            copyKmsKeyArn: this.copyKmsKeyArn,
-            copyRoleArn: this.copyRoleArn,
         });
     }
 }

@@ -6,6 +6,7 @@ import { warnAboutBundle } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
+import { drillImageWarning } from "./jobs/drill-server";
 import { findAlertAgeWarning, findScheduleWarning, PRUNE_TIMEOUT_MS } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
 import { spellArgument } from "../../../provider/shared/text/naming";
@@ -41,6 +42,7 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     );
     if (drill === undefined) return;
     check("drill.image", drill.image, findImageWarning);
+    check("drill.image", drill.image, drillImageWarning);
     check("drill.schedule", drill.schedule, findScheduleWarning);
     check("alerts.maxDrillAge", alerts?.maxDrillAge, (age) =>
         findAlertAgeWarning(age, drill.schedule, parseDuration(drill.timeout)),

@@ -133,25 +133,20 @@ export function createTunnelLookup(address: unknown): DeployerLookup {
 function listExpiries(name: string, chain: readonly string[]): Expiry[] {
     return chain.map((pem, index) => {
         const { commonNames, notAfter, x509 } = parseCertificate(pem);
-        const certificate = { at: notAfter.toISOString(), fingerprint: x509.fingerprint256 };
+        const certificate = { mentions: name, at: notAfter.toISOString(), fingerprint: x509.fingerprint256 };
         const deploy = "and run `pulumi up`. Nodes load it within ten minutes.";
         if (index === 0) {
             const renewal = `Have its issuer renew it, put the new certificate in ${nameArgument("tls.certificate")}, ${deploy}`;
-            return {
-                what: `the server certificate of Vault "${name}"`,
-                mentions: name,
-                renewal,
-                ...certificate,
-            };
+            return { what: `the server certificate of Vault "${name}"`, renewal, ...certificate };
         }
         const subject = commonNames[0] === undefined ? "" : ` "${commonNames[0]}"`;
         const suffix = `${subject} above the server certificate of Vault "${name}"`;
         if (index < chain.length - 1) {
             const renewal = `Have its issuer renew it, replace its certificate in ${quoteArgument("tls")}, ${deploy}`;
-            return { what: `the intermediate${suffix}`, mentions: name, renewal, ...certificate };
+            return { what: `the intermediate${suffix}`, renewal, ...certificate };
         }
         const renewal = `Create a new root, and give it to every client. Then put it and a chain below it in ${quoteArgument("tls")}, ${deploy}`;
-        return { what: `the root${suffix}`, mentions: name, renewal, ...certificate };
+        return { what: `the root${suffix}`, renewal, ...certificate };
     });
 }
 

@@ -1,5 +1,8 @@
 /** Declares the parts of a VaultCluster, in the three steps that its constructor takes. */
 import * as pulumi from "@pulumi/pulumi";
+import { buildNodePolicy, buildNodeTrustPolicy, buildSessionManagerPolicy } from "./resources/policies";
+import { aws } from "./aws";
+import { createRole, createRolePolicy } from "../../shared/iam-role";
 import type { ClusterSettings } from "./schema";
 import { createEvidence } from "./audit/evidence";
 import { createLoadBalancer } from "./resources/balancer";
@@ -8,14 +11,13 @@ import { inspectCluster, verifySealKey } from "./existing-cluster";
 import { createGroup, createLifecycleHooks } from "./resources/group";
 import type { ClusterContext } from "./context";
 import { assertSafeRename } from "../../shared/labels";
-import { createNodeRole, createInstanceProfile, createRolePolicies } from "./resources/node-role";
 import { createSealKey, verifyVolumeKey } from "./resources/keys";
 import { collectNodeTags, createLaunchTemplate } from "./resources/launch-template";
 import { createDnsRecords } from "./resources/dns-record";
 import { resolveImage } from "./defaults/image";
 import { resolveInstanceTypes } from "./defaults/instance-types";
 import type { createNetwork } from "./resources/network";
-import { provideNodeFiles } from "./resources/node-files";
+import { allowDownloads, storeService } from "./resources/node-files";
 import { buildUserData } from "./node/user-data";
 import { listVolumes } from "./node/volumes";
 import { inspectSeal } from "./seal/deployed";
@@ -65,23 +67,10 @@ export function surveySite(context: ClusterContext, args: ClusterSettings, { set
     const [subnets, vpcId] = [afterChecks(placement.subnets), afterChecks(placement.vpcId)];
     const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
     const image = resolveImage(context, args, existingCluster, arnScope);
-    const instanceTypes = resolveInstanceTypes(context, args, {
-        existing: existingCluster,
-        image,
-        subnets,
-    });
+    const instanceTypes = resolveInstanceTypes(context, args, existingCluster, image, subnets);
 
-    return {
-        upgradeRecord,
-        inspection,
-        existingCluster,
-        region,
-        arnScope,
-        vpcId,
-        subnetIds,
-        image,
-        instanceTypes,
-    };
+    const nodes = { region, arnScope, vpcId, subnetIds, image, instanceTypes };
+    return { upgradeRecord, inspection, existingCluster, ...nodes };
 }
 
 export function createNodeSupport(
@@ -90,7 +79,13 @@ export function createNodeSupport(
     { settings }: ClusterPlan,
     { existingCluster, arnScope }: Site,
 ) {
-    const role = createNodeRole(context, arnScope, args.permissionsBoundary, buildGivenKeyTag(args));
+    // The role's permissions come later: they need the KMS key's ARN, and the key's policy needs the role's ARN.
+    const role = createRole(aws, context, "role", {
+        description: "The nodes of the Vault cluster",
+        trustPolicy: arnScope.apply(buildNodeTrustPolicy),
+        permissionsBoundary: args.permissionsBoundary,
+        extraTag: buildGivenKeyTag(args),
+    });
     const sealKey = createSealKey(context, args, {
         arnScope,
         roleArn: role.arn,
@@ -99,20 +94,18 @@ export function createNodeSupport(
     const kmsKeyArn = verifySealKey(context, existingCluster, sealKey);
     const tlsSecret = createTlsSecret(context, args, kmsKeyArn);
     const tlsSecretArn = withMockFallback(tlsSecret.secret.arn, MOCK_SECRET_ARN);
-    const rolePolicies = createRolePolicies(context, {
-        role,
-        arnScope,
-        kmsKeyArn,
-        tlsSecretArn,
-        autoScalingGroupName: settings.clusterName,
-        enableSsm: args.enableSsm,
-    });
-    const nodeFiles = provideNodeFiles(context, {
-        tlsSecret: tlsSecret.secret,
-        binary: settings.binary,
-        role,
-        arnScope,
-    });
+    const policy = pulumi
+        .output({ arnScope, kmsKeyArn, tlsSecretArn })
+        .apply(({ arnScope: scope, ...arns }) =>
+            buildNodePolicy(scope, { ...arns, autoScalingGroupName: settings.clusterName }),
+        );
+    const rolePolicies = [createRolePolicy(aws, context, "role-policy", role, policy)];
+    if (args.enableSsm)
+        rolePolicies.push(createRolePolicy(aws, context, "role-session", role, buildSessionManagerPolicy()));
+    const nodeFiles = [
+        storeService(context, tlsSecret.secret),
+        ...allowDownloads(context, settings.binary, role, arnScope),
+    ];
     const evidence = createEvidence(context, args, { settings, arnScope, role, kmsKeyArn });
     const prerequisites = [...evidence.resources, ...rolePolicies, ...nodeFiles, tlsSecret.version];
     return { role, sealKey, kmsKeyArn, tlsSecret, tlsSecretArn, evidence, prerequisites };
@@ -151,7 +144,7 @@ export function createNodes(
     const { rollout } = upgrade;
     upgradeRecord.store(settings.clusterName, rollout);
     const balancer = createLoadBalancer(context, subnetIds, vpcId, securityGroups.balancer.id);
-    const dnsRecords = createDnsRecords(context, args, { existing: existingCluster, vpcId, balancer });
+    const dnsRecords = createDnsRecords(context, args, existingCluster, vpcId, balancer);
     const template = createLaunchTemplate(context, {
         ...nodeInputs,
         nodeTags,
@@ -164,7 +157,7 @@ export function createNodes(
             rollout,
             dnsRecords,
         ),
-        profileArn: createInstanceProfile(context, role).arn,
+        role,
         securityGroupId: securityGroups.node.id,
     });
     const group = createGroup(context, {

@@ -8,24 +8,16 @@ import { readSettingsFile } from "../../../provider/vault/nodes/deployed-setting
 import { ignoreNotFound } from "../../shared/adoption";
 import { aws } from "./aws";
 
+const downloadSchema = z.object({ url: z.string(), sha256: z.string() });
+const fileSchema = z.union([z.object({ path: z.string() }), downloadSchema]);
+const sealPluginSchema = z.union([z.object({ path: z.string(), sha256: z.string() }), downloadSchema]);
+
 /** The node settings that every version of this package writes to the user data. */
 const deployedSettingsSchema = z.object({
     product: z.string(),
-    binary: z
-        .union([
-            z.object({ path: z.string(), version: z.string().exactOptional() }),
-            z.object({ url: z.string(), sha256: z.string(), version: z.string().exactOptional() }),
-        ])
-        .and(
-            z.object({
-                sealPlugin: z
-                    .union([
-                        z.object({ path: z.string(), sha256: z.string() }),
-                        z.object({ url: z.string(), sha256: z.string() }),
-                    ])
-                    .exactOptional(),
-            }),
-        ),
+    binary: fileSchema.and(
+        z.object({ version: z.string().exactOptional(), sealPlugin: sealPluginSchema.exactOptional() }),
+    ),
     kmsKeyArn: z.string(),
     tlsSecretArn: z.string(),
     audit: z.object({ logGroup: z.string() }).exactOptional(),

@@ -9,7 +9,7 @@ import {
 import { registerClusterUrl } from "../cluster-contents";
 import { createIdFinder } from "./adoption";
 import type { VaultClusterArgs } from "./args";
-import { type ClusterPlan, planCluster } from "./plan";
+import { planCluster } from "./plan";
 import type { ClusterInitialization } from "./initialization";
 import { createNetwork } from "./resources/network";
 import { recordImages } from "./node/image-record";
@@ -87,7 +87,9 @@ export class VaultCluster extends GateComponent {
         const tlsDate = isObject(args) && isPlain(args.tls) ? new Date() : undefined;
         const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));
         const plan = planCluster(name, parsed);
-        for (const warning of listWarnings(plan)) warn(`VaultCluster: ${warning}`, this);
+        const { product, binary } = plan.settings;
+        for (const warning of [...listVersionWarnings(product, binary), ...listDownloadWarnings(binary)])
+            warn(`VaultCluster: ${warning}`, this);
         pulumi.all([parsed.tls.certificate, parsed.tls.authorities]).apply(([certificate, authorities]) => {
             warnAboutCertificates(this, "tls", listTlsWarnings(certificate, authorities, new Date()));
         });
@@ -145,27 +147,10 @@ export class VaultCluster extends GateComponent {
         this.nodeRelease = release;
         this.initialization = plan.initialization;
         this.registerOutputs({
-            url: this.url,
-            loadBalancerDnsName: this.loadBalancerDnsName,
-            autoScalingGroupName: this.autoScalingGroupName,
-            kmsKeyArn: this.kmsKeyArn,
-            kmsReplicaArns: this.kmsReplicaArns,
-            auditLogGroupName: this.auditLogGroupName,
-            tlsSecretArn: this.tlsSecretArn,
-            nodeRoleArn: this.nodeRoleArn,
-            nodeSecurityGroupId: this.nodeSecurityGroupId,
-            nodeRelease: this.nodeRelease,
-            initialization: this.initialization,
+            ...this.collectOutputs(),
             ...recordImages(this, parsed, plan.settings, { ...site, release }),
         });
     }
-}
-
-function listWarnings({ settings }: ClusterPlan): readonly string[] {
-    return [
-        ...listVersionWarnings(settings.product, settings.binary),
-        ...listDownloadWarnings(settings.binary),
-    ];
 }
 
 type ClientInputs = Required<VaultClusterArgs["clients"]> &

@@ -99,13 +99,11 @@ export function listSecretIdExpiries(
     settings: VaultPkiSettings,
     approles: Readonly<Partial<Record<AppRoleProperty, AppRoleAccess | undefined>>>,
 ): pulumi.Output<Expiry[]> {
-    const secretIdExpiries = APP_ROLE_PROPERTIES.map((property) => {
-        const role = settings[property];
-        return pulumi
-            .output(approles[property]?.secretIdEnd)
-            .apply((end) =>
-                role && end !== undefined ? [describeSecretIdExpiry(name, property, role, end)] : [],
-            );
-    });
-    return pulumi.all(secretIdExpiries).apply((lists) => lists.flat());
+    const ends = pulumi.all(APP_ROLE_PROPERTIES.map((property) => approles[property]?.secretIdEnd));
+    return ends.apply((known) =>
+        APP_ROLE_PROPERTIES.flatMap((property, index) => {
+            const [role, end] = [settings[property], known[index]];
+            return role && end !== undefined ? describeSecretIdExpiry(name, property, role, end) : [];
+        }),
+    );
 }

@@ -205,12 +205,8 @@ export const pkiSchema = schemaFor<VaultPkiArgs>()
 export type ParsedPkiArgs = Settings<VaultPkiArgs, typeof pkiSchema>;
 
 /** Returns the canary's mount and the argument that sets it, if any client takes snapshots. */
-export function findCanary({
-    snapshot,
-    workloads,
-}: Pick<VaultPkiArgs, "workloads"> & {
-    readonly snapshot?: Pick<SnapshotRoleArgs, "canaryMount"> | undefined;
-}): Record<"path" | "property", string> | undefined {
+export function findCanary(args: Pick<VaultPkiArgs, "workloads"> & { snapshot?: { canaryMount?: string } }) {
+    const { snapshot, workloads } = args;
     const isFromSnapshot = snapshot !== undefined && workloads?.backup?.canaryMount === undefined;
     const client = isFromSnapshot ? snapshot : workloads?.backup;
     const property = `${isFromSnapshot ? "snapshot" : "workloads.backup"}.canaryMount`;

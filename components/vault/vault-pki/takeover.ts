@@ -10,18 +10,13 @@ import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
 import { applyTakeover, withTransform, type TakeoverPlan, type TransformOptions } from "./transforms";
 
-/** The component's last outputs and children, from the stack's state. */
-interface DeployedState {
-    readonly lastUpdate: Promise<LastUpdate>;
-    readonly readChildren: ReadChildren;
-}
-
 /** Provides the resource options that carry out the plan. */
 export class Takeover {
     constructor(
         readonly component: pulumi.ComponentResource,
         private readonly lookups: VaultLookups,
-        private readonly deployed: DeployedState,
+        private readonly lastUpdate: Promise<LastUpdate>,
+        private readonly readChildren: ReadChildren,
         private readonly plan: Promise<TakeoverPlan>,
     ) {}
 
@@ -38,7 +33,7 @@ export class Takeover {
     /** Marks a policy. One that an earlier release deployed only gets the mark with its next change. */
     policyOptions({ suffix, name }: DeclaredPolicy): TransformOptions {
         return withTransform(async ({ props, opts }) => {
-            const children = await this.deployed.readChildren();
+            const children = await this.readChildren();
             const rules: unknown = props.policy;
             const isUnchanged =
                 readChildText(children, suffix, "name") === name &&
@@ -53,14 +48,14 @@ export class Takeover {
     csrOptions(backend: string, keyName: string): TransformOptions {
         return withTransform(async ({ props, opts }) => {
             const keys = await this.lookups.listKeys(backend).catch(async (error: unknown) => {
-                const isStored = (await this.deployed.readChildren()).some(
+                const isStored = (await this.readChildren()).some(
                     ({ outputs }) => outputs.backend === backend && outputs.keyName === keyName,
                 );
                 if (!isStored && !pulumi.runtime.isDryRun()) throw error;
                 return undefined;
             });
             if (keys !== undefined && !Object.values(keys).includes(keyName)) return undefined;
-            const isNewPath = (listLastObjects(await this.deployed.lastUpdate).mount ?? backend) !== backend;
+            const isNewPath = (listLastObjects(await this.lastUpdate).mount ?? backend) !== backend;
             // Unless the mount's path has changed, keep the CSR that is in the state, however its key was obtained.
             const ignoreChanges = [...(opts.ignoreChanges ?? []), ...(isNewPath ? [] : ["type", "keyRef"])];
             const inputs = keys === undefined ? props : { ...props, type: "existing", keyRef: keyName };

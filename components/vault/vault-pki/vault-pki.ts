@@ -137,7 +137,7 @@ export class VaultPki extends GateComponent {
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(passed, opts?.dependsOn));
         // Imports objects that exist in Vault but not in the stack's state.
-        const takeover = new Takeover(this, lookups, { lastUpdate, readChildren }, plan);
+        const takeover = new Takeover(this, lookups, lastUpdate, readChildren, plan);
         const context: PkiContext = {
             chain,
             lookups,
@@ -150,14 +150,12 @@ export class VaultPki extends GateComponent {
             guard,
             warn: warnWithName,
         };
-        const ca = createAuthority(name, settings, context, { validatedIssuer: issuer, signIssuer });
+        const ca = createAuthority(name, settings, context, issuer, signIssuer);
         ca.namespace.apply((path) => {
             if (path !== "" && settings.canaryMount !== undefined)
                 context.warn(formatNamespaceWarning(path, snapshot !== undefined));
         });
-        const role = chain.add(
-            (childOpts) => new pkisecret.SecretBackendRole(`${name}-role`, roleArgs, childOpts),
-        );
+        const role = chain.create(pkisecret.SecretBackendRole, `${name}-role`, roleArgs);
         const adminPolicy = createPolicy(name, "admin-policy", context);
         const { approles, workloadRoles, authMountReleased } = createClients(name, parsed, settings, context);
         this.approles = explainMissing<AppRoles>("approles", approles, { certManager: "certManager" });
@@ -183,21 +181,14 @@ export class VaultPki extends GateComponent {
         this.adminPolicy = adminPolicy.name;
         this.limits = settings.limits;
         this.registerOutputs({
+            ...this.collectOutputs(),
             // Waiting here keeps the program running until `releaseAuthMount` has declared its resource.
             stage: authMountReleased?.then(() => this.stage) ?? this.stage,
-            signPath: this.signPath,
-            issuerPath: this.issuerPath,
             keepOnDestroy: settings.keepOnDestroy,
             issuerChains: ca.issuer?.chains,
-            namespace: this.namespace,
-            roleName: this.roleName,
-            request: this.request,
-            adminPolicy: this.adminPolicy,
             approles,
             secretIds: context.secretIds,
             workloadRoles,
-            canaryMount: this.canaryMount,
-            limits: this.limits,
         });
     }
 

@@ -4,6 +4,7 @@ import { parseDuration } from "../../../../provider/shared/duration";
 import { formatGoDuration } from "../../../kubernetes/api/durations";
 import type { ParsedBackupArgs } from "../schema";
 import { DEFAULT_KEYS } from "./auth-schema";
+import { buildTokenMount, type Mount, READ_ONLY_MODE } from "./cron-job";
 
 export type Login = ParsedBackupArgs["auth"];
 type AppRole = Extract<Login, { appRole: unknown }>["appRole"];
@@ -38,6 +39,7 @@ function usesExternalSecrets(appRole: AppRole): appRole is ExternalAppRole {
     return appRole.secretStore !== undefined && appRole.remoteKey !== undefined;
 }
 
+const VOLUME = "vault-login";
 const APPROLE_FOLDER = "/var/run/secrets/vault-approle";
 const TOKEN_FOLDER = "/var/run/secrets/vault-token";
 const ROLE_ID_FILE = "role-id";
@@ -46,62 +48,48 @@ const SECRET_ID_FILE = "secret-id";
 /** The environment variables and the volume that a container needs to log in to Vault. */
 export interface LoginMount {
     readonly environment: Readonly<Record<string, string>>;
-    readonly mountPath: string;
-    readonly volume: Readonly<Record<string, unknown>>;
+    readonly mount: Mount;
 }
 
 /** Builds a job's login. `externalSecretName` names the Secret to use if the user provides none. */
 export function buildLoginMount(auth: ResolvedAuth, externalSecretName: string): LoginMount {
     if ("appRole" in auth) {
-        const {
-            secretName,
-            roleIdKey = DEFAULT_KEYS.roleId,
-            secretIdKey = DEFAULT_KEYS.secretId,
-        } = auth.appRole;
+        const { secretName, roleIdKey, secretIdKey } = auth.appRole;
         // A user-provided Secret may hold other keys, so mount only these two.
         const items = [
-            { key: roleIdKey, path: ROLE_ID_FILE },
-            { key: secretIdKey, path: SECRET_ID_FILE },
+            { key: roleIdKey ?? DEFAULT_KEYS.roleId, path: ROLE_ID_FILE },
+            { key: secretIdKey ?? DEFAULT_KEYS.secretId, path: SECRET_ID_FILE },
         ];
         const source = secretName === undefined ? { secretName: externalSecretName } : { secretName, items };
+        const volume = { secret: { ...source, defaultMode: READ_ONLY_MODE } };
         return {
             environment: {
                 PORTCULLIS_SNAPSHOT_ROLE_ID_FILE: `${APPROLE_FOLDER}/${ROLE_ID_FILE}`,
                 PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: `${APPROLE_FOLDER}/${SECRET_ID_FILE}`,
                 PORTCULLIS_SNAPSHOT_AUTH_MOUNT: auth.appRole.mount,
             },
-            mountPath: APPROLE_FOLDER,
-            volume: { secret: { ...source, defaultMode: 0o440 } },
+            mount: { name: VOLUME, mountPath: APPROLE_FOLDER, volume },
         };
     }
     if ("jwt" in auth) {
         const { mount, role, audience } = auth.jwt;
-        return buildTokenMount(audience, {
+        return buildTokenLogin(audience, {
             PORTCULLIS_SNAPSHOT_JWT_ROLE: role,
             PORTCULLIS_SNAPSHOT_JWT_FILE: `${TOKEN_FOLDER}/token`,
             PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
         });
     }
     const { mount, role, audience } = auth.kubernetes;
-    return buildTokenMount(audience, {
+    return buildTokenLogin(audience, {
         PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE: role,
         PORTCULLIS_SNAPSHOT_KUBERNETES_TOKEN_FILE: `${TOKEN_FOLDER}/token`,
         PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
     });
 }
 
-function buildTokenMount(audience: string, environment: LoginMount["environment"]): LoginMount {
-    return {
-        environment,
-        mountPath: TOKEN_FOLDER,
-        volume: {
-            projected: {
-                // 600 seconds is the minimum that Kubernetes allows. The kubelet renews the file before then.
-                sources: [{ serviceAccountToken: { audience, expirationSeconds: 600, path: "token" } }],
-                defaultMode: 0o440,
-            },
-        },
-    };
+function buildTokenLogin(audience: string, environment: LoginMount["environment"]): LoginMount {
+    // 600 seconds is the minimum that Kubernetes allows. The kubelet renews the file before then.
+    return { environment, mount: buildTokenMount(VOLUME, TOKEN_FOLDER, audience, 600) };
 }
 
 /** Builds the spec of the ExternalSecret that copies the AppRole's credentials into a Secret. */

@@ -171,18 +171,17 @@ export function buildConfigMapMount(name: string, mountPath: string, configMap: 
     return { name, mountPath, volume: { configMap: { name: configMap, defaultMode: READ_ONLY_MODE } } };
 }
 
-const STS_TOKEN = { audience: "sts.amazonaws.com", expirationSeconds: 3_600, path: "token" };
+/** Mounts a token of the pod's service account, as the file `token`. */
+export function buildTokenMount(name: string, mountPath: string, audience: string, seconds: number): Mount {
+    const sources = [{ serviceAccountToken: { audience, expirationSeconds: seconds, path: "token" } }];
+    return { name, mountPath, volume: { projected: { sources, defaultMode: READ_ONLY_MODE } } };
+}
+
 /** The pod mounts its own token, so that web identity also works in clusters without EKS's webhook. */
-const TOKEN_MOUNT: Mount = {
-    name: "aws-token",
-    mountPath: AWS_TOKEN_FOLDER,
-    volume: { projected: { sources: [{ serviceAccountToken: STS_TOKEN }], defaultMode: READ_ONLY_MODE } },
-};
+const TOKEN_MOUNT = buildTokenMount("aws-token", AWS_TOKEN_FOLDER, "sts.amazonaws.com", 3_600);
 
 /** Returns the variable that makes a job report its success to the Pushgateway, if one is configured. */
-export function metricsEnvironment({
-    pushMetrics,
-}: JobSettings<"pushMetrics">): Readonly<Record<string, string>> {
+export function metricsEnvironment({ pushMetrics }: JobSettings<"pushMetrics">): JobOptions["environment"] {
     return pushMetrics === undefined ? {} : { PORTCULLIS_SNAPSHOT_PUSH_METRICS: pushMetrics };
 }
 

@@ -13,8 +13,7 @@ function parseImageRelease(image: string) {
 /** Returns a warning if the image's release is newer than the tested ones. */
 export function drillImageWarning(image: string): string | undefined {
     const release = parseImageRelease(image);
-    const warning = release && untestedVersionWarning(release.product, release.version);
-    return warning && `${spellArgument("drill.image")}: ${warning}`;
+    return release && untestedVersionWarning(release.product, release.version);
 }
 
 export function findSealPluginProblem(image: string, hasPlugin: boolean): string | undefined {

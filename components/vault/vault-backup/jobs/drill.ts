@@ -6,7 +6,13 @@ import { locateDownload } from "../../download-hosts";
 import type * as pulumi from "@pulumi/pulumi";
 import { locatePage } from "../../../../provider/shared/manual";
 import { buildLoginMount, type ResolvedAuth } from "./auth";
-import { buildCronJobSpec, jobLabels, metricsEnvironment, READ_ONLY_MODE, type JobInputs } from "./cron-job";
+import {
+    buildConfigMapMount,
+    buildCronJobSpec,
+    type JobInputs,
+    jobLabels,
+    metricsEnvironment,
+} from "./cron-job";
 import { parseKmsKeyRegion } from "./drill-schema";
 import type { ObjectNames } from "./names";
 import type { BackupSettings, DrillSettings, JobSettings } from "../settings";
@@ -17,6 +23,7 @@ import { spellArgument } from "../../../../provider/shared/text/naming";
 type ResolvedDrill = pulumi.Unwrap<DrillSettings>;
 
 const SERVER_FOLDER = "/opt/vault";
+const SERVER_MOUNT = { name: "server", mountPath: SERVER_FOLDER };
 const SERVER_PATH = `${SERVER_FOLDER}/server`;
 const PLUGIN_PATH = `${SERVER_FOLDER}/seal-plugin`;
 const SEAL_FOLDER = "/etc/vault-seal";
@@ -53,7 +60,7 @@ export function buildDrillJobSpec(
     names: ObjectNames,
     { roleArn, pod, auth }: JobInputs & { readonly auth: ResolvedAuth },
 ) {
-    const { environment, mountPath, volume } = buildLoginMount(auth, names.drillSecret);
+    const { environment, mount } = buildLoginMount(auth, names.drillSecret);
     const { memory, storage, sealPlugin } = drill;
     const copiedPlugin =
         sealPlugin?.path === undefined ? undefined : { from: sealPlugin.path, to: PLUGIN_PATH };
@@ -83,20 +90,12 @@ export function buildDrillJobSpec(
             name: "server",
             image: drill.image,
             command: buildCopyCommand(SERVER_PATH, copiedPlugin),
-            mount: { name: "server", mountPath: SERVER_FOLDER },
+            mount: SERVER_MOUNT,
         },
         mounts: [
-            {
-                name: "server",
-                mountPath: SERVER_FOLDER,
-                volume: { emptyDir: { sizeLimit: SERVER_VOLUME_SIZE } },
-            },
-            {
-                name: "vault-seal",
-                mountPath: SEAL_FOLDER,
-                volume: { configMap: { name: names.drillSeal, defaultMode: READ_ONLY_MODE } },
-            },
-            { name: "vault-login", mountPath, volume },
+            { ...SERVER_MOUNT, volume: { emptyDir: { sizeLimit: SERVER_VOLUME_SIZE } } },
+            buildConfigMapMount("vault-seal", SEAL_FOLDER, names.drillSeal),
+            mount,
             {
                 name: "work",
                 mountPath: WORK_FOLDER,
@@ -141,12 +140,7 @@ export function buildDrillNetworkPolicy(
         podSelector: { matchLabels: jobLabels(settings, "drill") },
         policyTypes: ["Ingress", "Egress"],
         egress: [
-            {
-                ports: [
-                    { protocol: "UDP", port: 53 },
-                    { protocol: "TCP", port: 53 },
-                ],
-            },
+            { ports: ["UDP", "TCP"].map((protocol) => ({ protocol, port: 53 })) },
             { ...(to && { to }), ports: ports.map((port) => ({ protocol: "TCP", port })) },
             ...(settings.pushMetrics === undefined ? [] : [buildPushgatewayEgress(settings.pushMetrics, to)]),
             ...(settings.usesPodIdentity ? [POD_IDENTITY_EGRESS] : []),

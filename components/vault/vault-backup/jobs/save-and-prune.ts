@@ -39,7 +39,7 @@ export function buildSaveJobSpec(
     inputs: SaveJobInputs,
 ) {
     const { vault, auth } = inputs;
-    const { environment, mountPath, volume } = buildLoginMount(auth, names.secret);
+    const { environment, mount } = buildLoginMount(auth, names.secret);
     return buildCronJobSpec(settings, names, {
         command: "save",
         serviceAccount: settings.saveAccount,
@@ -63,7 +63,7 @@ export function buildSaveJobSpec(
             ...(settings.hasVaultCaBundle
                 ? [buildConfigMapMount("vault-ca", CA_FOLDER, names.authorities)]
                 : []),
-            { name: "vault-login", mountPath, volume },
+            mount,
         ],
     });
 }

@@ -1,4 +1,6 @@
 /** Creates the Kubernetes objects that back up Vault. Each object depends only on the arguments that it uses. */
+import type { CustomResourceArgs } from "@pulumi/kubernetes/apiextensions/customResource";
+import type { ConfigMapArgs } from "@pulumi/kubernetes/core/v1/configMap";
 import * as pulumi from "@pulumi/pulumi";
 import { NO_SUBSTITUTION, buildPrometheusRule } from "../../../kubernetes/alerts";
 import { retainDeployedAccount } from "../../../kubernetes/existing-account";
@@ -53,22 +55,17 @@ export class Workloads {
 
     /** Creates the service accounts, ConfigMaps for the snapshot program and the CAs, and the login secret. */
     createPrerequisites(): Resources {
-        const { context, args, names, gate, opts } = this;
-        const { ConfigMap } = kubernetes("core/v1/configMap");
+        const { args, names, gate } = this;
         return [
             ...this.createSaveAccount(),
             this.createServiceAccount("prune"),
             // This account only serves to assume the IAM role that reads snapshots.
             ...(args.existingBucket ? [] : [this.createServiceAccount("restore")]),
-            new ConfigMap(
-                `${context.name}-program`,
-                {
-                    metadata: this.metadata(names.program, { ...SERVER_SIDE_APPLY, ...NO_SUBSTITUTION }),
-                    data: { [PROGRAM_FILE]: this.program.text },
-                    immutable: gate(true),
-                },
-                opts,
-            ),
+            this.createConfigMap("program", {
+                metadata: this.metadata(names.program, { ...SERVER_SIDE_APPLY, ...NO_SUBSTITUTION }),
+                data: { [PROGRAM_FILE]: this.program.text },
+                immutable: gate(true),
+            }),
             ...this.createCaBundle("vault-ca", names.authorities, args.vault.caBundle),
             ...this.createCaBundle("bucket-ca", names.bucketAuthorities, args.existingBucket?.caBundle),
             ...this.createExternalSecret("approle", names.secret, args.auth),
@@ -120,14 +117,10 @@ export class Workloads {
         const { context, settings, names, gate, opts } = this;
         // The job also calls STS in the bucket's region, so a drill from the copy needs nothing of the first region.
         const { bucketName, region } = (drill.source === "copy" ? settings.copy : undefined) ?? settings;
-        const seal = new (kubernetes("core/v1/configMap").ConfigMap)(
-            `${context.name}-drill-seal`,
-            {
-                metadata: this.metadata(names.drillSeal),
-                data: { [SEAL_FILE]: gate(kmsKeyArn).apply(formatKmsSealBlock) },
-            },
-            opts,
-        );
+        const seal = this.createConfigMap("drill-seal", {
+            metadata: this.metadata(names.drillSeal),
+            data: { [SEAL_FILE]: gate(kmsKeyArn).apply(formatKmsSealBlock) },
+        });
         const discoveryUrl = "jwt" in auth ? auth.jwt.discoveryUrl : undefined;
         const { name, pushMetrics, usesPodIdentity } = settings;
         const s3Endpoint = this.args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
@@ -165,16 +158,11 @@ export class Workloads {
     }
 
     createAlerts(): void {
-        const { context, args, settings, names } = this;
+        const { args, settings, names } = this;
         if (args.alerts === undefined) return;
         const groups = buildBackupAlertGroups(settings, names, args.alerts);
         const rule = buildPrometheusRule(this.metadata(names.alerts), args.alerts, groups);
-        const alerts = new (kubernetes("apiextensions/customResource").CustomResource)(
-            `${context.name}-alerts`,
-            { ...rule, spec: this.gate(rule.spec) },
-            this.opts,
-        );
-        this.finalResources.push(alerts);
+        this.finalResources.push(this.createObject("alerts", { ...rule, spec: this.gate(rule.spec) }));
     }
 
     private jobInputs(identity: Identity | undefined): pulumi.Output<JobInputs> {
@@ -206,15 +194,8 @@ export class Workloads {
         bundle: pulumi.Input<string> | undefined,
     ): Resources {
         if (bundle === undefined) return [];
-        const configMap = new (kubernetes("core/v1/configMap").ConfigMap)(
-            `${this.context.name}-${suffix}`,
-            {
-                metadata: this.metadata(name, NO_SUBSTITUTION),
-                data: { [CA_FILE]: this.gate(bundle).apply(toReadablePem) },
-            },
-            this.opts,
-        );
-        return [configMap];
+        const data = { [CA_FILE]: this.gate(bundle).apply(toReadablePem) };
+        return [this.createConfigMap(suffix, { metadata: this.metadata(name, NO_SUBSTITUTION), data })];
     }
 
     private createSaveAccount(): Resources {
@@ -239,17 +220,23 @@ export class Workloads {
         const appRole = findExternalAppRole(auth);
         if (appRole === undefined) return [];
         const { mount: _mount, ...source } = appRole;
-        const secret = new (kubernetes("apiextensions/customResource").CustomResource)(
-            `${this.context.name}-${suffix}`,
-            {
-                apiVersion: "external-secrets.io/v1",
-                kind: "ExternalSecret",
-                metadata: this.metadata(secretName, NO_SUBSTITUTION),
-                spec: this.gate(source).apply((resolved) => buildExternalSecretSpec(resolved, secretName)),
-            },
-            this.opts,
-        );
+        const secret = this.createObject(suffix, {
+            apiVersion: "external-secrets.io/v1",
+            kind: "ExternalSecret",
+            metadata: this.metadata(secretName, NO_SUBSTITUTION),
+            spec: this.gate(source).apply((resolved) => buildExternalSecretSpec(resolved, secretName)),
+        });
         return [secret];
+    }
+
+    private createObject(suffix: string, args: CustomResourceArgs): pulumi.Resource {
+        const { CustomResource } = kubernetes("apiextensions/customResource");
+        return new CustomResource(`${this.context.name}-${suffix}`, args, this.opts);
+    }
+
+    private createConfigMap(suffix: string, args: ConfigMapArgs): pulumi.Resource {
+        const { ConfigMap } = kubernetes("core/v1/configMap");
+        return new ConfigMap(`${this.context.name}-${suffix}`, args, this.opts);
     }
 
     private metadata(name: string, annotations?: Readonly<Record<string, string>>) {

@@ -38,7 +38,18 @@ export function createBackupStorage(
 ): Storage {
     const { name, tags } = context;
     const protectedOpts = { parent: context.parent, ...context.protection, ...context.retention };
-    const key = createBackupKey(context, keyScope, settings.region);
+    const key = new (aws("kms/key").Key)(
+        `${name}-key`,
+        {
+            description: "Encrypts Vault's snapshots. Without it, none of them can be read ever again.",
+            region: settings.region,
+            enableKeyRotation: true,
+            deletionWindowInDays: DELETION_WINDOW_DAYS,
+            policy: keyScope.apply((scope) => JSON.stringify(buildBackupKeyPolicy(scope))),
+            tags,
+        },
+        protectedOpts,
+    );
     const bucket = new (aws("s3/bucket").Bucket)(
         `${name}-bucket`,
         // Object Lock is a separate resource below. As an argument here, enabling it later would replace the bucket.
@@ -127,20 +138,4 @@ export function createBackupStorage(
     );
     const bucketConfig = [versioning, accessBlock, ownership, encryption, lifecycle, policy, ...locks];
     return { bucket, key, bucketConfig };
-}
-
-/** Creates the KMS key. It is protected, because no snapshot can be read without it. */
-function createBackupKey(context: StorageContext, location: pulumi.Output<ArnScope>, region: string): Key {
-    return new (aws("kms/key").Key)(
-        `${context.name}-key`,
-        {
-            description: "Encrypts Vault's snapshots. Without it, none of them can be read ever again.",
-            region,
-            enableKeyRotation: true,
-            deletionWindowInDays: DELETION_WINDOW_DAYS,
-            policy: location.apply((scope) => JSON.stringify(buildBackupKeyPolicy(scope))),
-            tags: context.tags,
-        },
-        { parent: context.parent, ...context.protection, ...context.retention },
-    );
 }

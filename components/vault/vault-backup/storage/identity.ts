@@ -24,13 +24,11 @@ import {
     type BackupLocation,
     type EncryptedLocation,
 } from "./policies";
-import { createRole, type RoleTag } from "../../../shared/iam-role";
+import { createRole, createRolePolicy, type RoleTag } from "../../../shared/iam-role";
 import type { WorkloadRole } from "../../../kubernetes/role-gains";
 
-/** The roles that every backup has. The roles for copies and drills (test restores) are optional. */
-export const BASE_ROLE_PURPOSES = ["save", "prune", "restore"] as const;
 /** A role's purpose, which is also the suffix of its service account's name. */
-export type RolePurpose = (typeof BASE_ROLE_PURPOSES)[number] | "copy" | "drill";
+export type RolePurpose = "save" | "prune" | "restore" | "copy" | "drill";
 
 /** `adopt` recognises the drill's role by its description. */
 export const ROLE_DESCRIPTIONS: Readonly<Record<RolePurpose, string>> = {
@@ -75,7 +73,8 @@ export function createIdentity(
     { args, settings, gate, location, kmsKeyArn, copy }: RoleArgs,
 ): Identity {
     const { name, parent, tags } = context;
-    const { oidcProviderArn = "", podIdentity, drill, permissionsBoundary } = args;
+    const { oidcProviderArn = "", podIdentity, permissionsBoundary } = args;
+    const drill = purpose === "drill" ? args.drill : undefined;
     const serviceAccount = {
         namespace: settings.namespace,
         name: purpose === "save" ? settings.saveAccount : `${settings.name}-${purpose}`,
@@ -86,30 +85,24 @@ export function createIdentity(
             : gate(podIdentity.clusterName).apply((cluster) =>
                   podIdentityTrustPolicy(cluster, serviceAccount),
               );
-    const sealKeyArn = gate(purpose === "drill" && drill !== undefined ? drill.seal.kmsKeyArn : "");
+    const sealKeyArn = gate(drill?.seal.kmsKeyArn ?? "");
     const role = createRole(aws, context, `${purpose}-role`, {
         // The drill's role has a fixed name, because the policy of Vault's seal key must refer to it in advance.
         ...(purpose === "drill" && { name: drillRoleName(settings.bucketName) }),
         description: ROLE_DESCRIPTIONS[purpose],
         trustPolicy,
         permissionsBoundary: permissionsBoundary === undefined ? undefined : gate(permissionsBoundary),
-        extraTag:
-            purpose === "drill" && drill !== undefined ? buildSealKeyTag(drill.seal.kmsKeyArn) : undefined,
+        extraTag: drill && buildSealKeyTag(drill.seal.kmsKeyArn),
     });
-    const pluginUrl = purpose === "drill" ? drill?.sealPlugin?.url : undefined;
     const policy = pulumi
-        .all([pluginUrl, location, kmsKeyArn, sealKeyArn, copy])
+        .all([drill?.sealPlugin?.url, location, kmsKeyArn, sealKeyArn, copy])
         .apply(([url, ...inputs]) => {
             const downloads = listS3Objects([url]);
             const own = buildRolePolicy(purpose, ...inputs).Statement;
             const plugin = downloads.length === 0 ? [] : buildDownloadPolicy(inputs[0], downloads).Statement;
-            return JSON.stringify(policyDocument([...own, ...plugin]));
+            return policyDocument([...own, ...plugin]);
         });
-    const rolePolicy = new (aws("iam/rolePolicy").RolePolicy)(
-        `${name}-${purpose}-policy`,
-        { role: role.name, policy },
-        { parent },
-    );
+    const rolePolicy = createRolePolicy(aws, context, `${purpose}-policy`, role, policy);
     if (podIdentity === undefined) return { role, trustPolicy, grants: [rolePolicy] };
     const association = new (aws("eks/podIdentityAssociation").PodIdentityAssociation)(
         `${name}-${purpose}-association`,

@@ -28,50 +28,35 @@ function bucketArn({ partition, bucketName }: BackupLocation): string {
  */
 export function buildBucketPolicy(location: BackupLocation, kmsKeyArn: string): PolicyDocument {
     const bucket = bucketArn(location);
-    const allRequests = { Action: ["s3:*"], Resource: [bucket, `${bucket}/*`] };
-    const uploads = { Action: ["s3:PutObject"], Resource: [`${bucket}/*`] };
-    const denyEveryone = { Effect: "Deny", Principal: "*" } as const;
+    const createDenial =
+        (action: string, Resource: readonly string[]) =>
+        (Sid: string, Condition: Statement["Condition"]): Statement => ({
+            Sid,
+            Effect: "Deny",
+            Principal: "*",
+            Action: [action],
+            Resource,
+            Condition,
+        });
+    const denyRequests = createDenial("s3:*", [bucket, `${bucket}/*`]);
+    const denyUploads = createDenial("s3:PutObject", [`${bucket}/*`]);
     const sseHeader = "s3:x-amz-server-side-encryption";
     const keyHeader = "s3:x-amz-server-side-encryption-aws-kms-key-id";
     return policyDocument([
-        {
-            Sid: "NothingInClear",
-            ...denyEveryone,
-            ...allRequests,
-            Condition: { Bool: { "aws:SecureTransport": "false" } },
-        },
-        {
-            Sid: "NoTlsBefore12",
-            ...denyEveryone,
-            ...allRequests,
-            Condition: { NumericLessThan: { "s3:TlsVersion": "1.2" } },
-        },
-        {
-            Sid: "NoOtherEncryption",
-            ...denyEveryone,
-            ...uploads,
-            // StringNotEquals also matches a missing header. `Null: "false"` requires the header to be present.
-            Condition: { StringNotEquals: { [sseHeader]: "aws:kms" }, Null: { [sseHeader]: "false" } },
-        },
-        {
-            Sid: "NoOtherKey",
-            ...denyEveryone,
-            ...uploads,
-            Condition: { StringNotEquals: { [keyHeader]: kmsKeyArn }, Null: { [keyHeader]: "false" } },
-        },
-        {
-            // An upload that names the algorithm but no key would get the AWS managed key.
-            Sid: "NoKeyOfS3",
-            ...denyEveryone,
-            ...uploads,
-            Condition: { StringEquals: { [sseHeader]: "aws:kms" }, Null: { [keyHeader]: "true" } },
-        },
-        {
-            Sid: "NoKeyOfTheCaller",
-            ...denyEveryone,
-            ...uploads,
-            Condition: { Null: { "s3:x-amz-server-side-encryption-customer-algorithm": "false" } },
-        },
+        denyRequests("NothingInClear", { Bool: { "aws:SecureTransport": "false" } }),
+        denyRequests("NoTlsBefore12", { NumericLessThan: { "s3:TlsVersion": "1.2" } }),
+        // StringNotEquals also matches a missing header. `Null: "false"` requires the header to be present.
+        denyUploads("NoOtherEncryption", {
+            StringNotEquals: { [sseHeader]: "aws:kms" },
+            Null: { [sseHeader]: "false" },
+        }),
+        denyUploads("NoOtherKey", {
+            StringNotEquals: { [keyHeader]: kmsKeyArn },
+            Null: { [keyHeader]: "false" },
+        }),
+        // An upload that names the algorithm but no key would get the AWS managed key.
+        denyUploads("NoKeyOfS3", { StringEquals: { [sseHeader]: "aws:kms" }, Null: { [keyHeader]: "true" } }),
+        denyUploads("NoKeyOfTheCaller", { Null: { [`${sseHeader}-customer-algorithm`]: "false" } }),
     ]);
 }
 
@@ -93,20 +78,9 @@ export function buildBackupKeyPolicy(scope: ArnScope): PolicyDocument {
 /** Lets the save job write snapshots, but not read, list or delete them. */
 export function buildWriterPolicy(location: BackupLocation, kmsKeyArn: string): PolicyDocument {
     return policyDocument([
-        {
-            Sid: "WriteSnapshots",
-            Effect: "Allow",
-            Action: ["s3:AbortMultipartUpload", "s3:PutObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}*`],
-        },
-        {
-            // Multipart uploads need kms:Decrypt, because S3 decrypts the data key for each part.
-            Sid: "EncryptThem",
-            Effect: "Allow",
-            Action: ["kms:Decrypt", "kms:GenerateDataKey"],
-            Resource: [kmsKeyArn],
-            Condition: viaS3Condition(location),
-        },
+        allowObjects("WriteSnapshots", ["s3:AbortMultipartUpload", "s3:PutObject"], location),
+        // Multipart uploads need kms:Decrypt, because S3 decrypts the data key for each part.
+        allowKey("EncryptThem", ["kms:Decrypt", "kms:GenerateDataKey"], { location, kmsKeyArn }),
     ]);
 }
 
@@ -126,19 +100,8 @@ export function buildRestorePolicy(location: BackupLocation, kmsKeyArn: string):
 function allowReading(location: BackupLocation, kmsKeyArn: string, pattern: string): readonly Statement[] {
     return [
         allowListing(location),
-        {
-            Sid: "ReadSnapshots",
-            Effect: "Allow",
-            Action: ["s3:GetObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}${pattern}`],
-        },
-        {
-            Sid: "DecryptThem",
-            Effect: "Allow",
-            Action: ["kms:Decrypt"],
-            Resource: [kmsKeyArn],
-            Condition: viaS3Condition(location),
-        },
+        allowObjects("ReadSnapshots", ["s3:GetObject"], location, pattern),
+        allowKey("DecryptThem", ["kms:Decrypt"], { location, kmsKeyArn }),
     ];
 }
 
@@ -154,19 +117,8 @@ export function buildDrillPolicy(
     return policyDocument([
         ...buildRestorePolicy(location, kmsKeyArn).Statement,
         { Sid: "OpenTheServer", Effect: "Allow", Action: SEAL_ACTIONS, Resource: [sealKeyArn] },
-        {
-            Sid: "WriteTheReceipt",
-            Effect: "Allow",
-            Action: ["s3:PutObject"],
-            Resource: [`${bucketArn(location)}/${location.folder}*${RECEIPT_EXTENSION}`],
-        },
-        {
-            Sid: "EncryptIt",
-            Effect: "Allow",
-            Action: ["kms:GenerateDataKey"],
-            Resource: [kmsKeyArn],
-            Condition: viaS3Condition(location),
-        },
+        allowObjects("WriteTheReceipt", ["s3:PutObject"], location, `*${RECEIPT_EXTENSION}`),
+        allowKey("EncryptIt", ["kms:GenerateDataKey"], { location, kmsKeyArn }),
     ]);
 }
 
@@ -199,12 +151,20 @@ function nameAfterCopy(statement: Statement): Statement {
 }
 
 function allowDeletion(location: BackupLocation): Statement {
+    return allowObjects("DeleteSnapshots", ["s3:DeleteObject"], location);
+}
+
+function allowObjects(Sid: string, Action: string[], location: BackupLocation, pattern = "*"): Statement {
     return {
-        Sid: "DeleteSnapshots",
+        Sid,
         Effect: "Allow",
-        Action: ["s3:DeleteObject"],
-        Resource: [`${bucketArn(location)}/${location.folder}*`],
+        Action,
+        Resource: [`${bucketArn(location)}/${location.folder}${pattern}`],
     };
+}
+
+function allowKey(Sid: string, Action: string[], { location, kmsKeyArn }: EncryptedLocation): Statement {
+    return { Sid, Effect: "Allow", Action, Resource: [kmsKeyArn], Condition: viaS3Condition(location) };
 }
 
 function allowListing(location: BackupLocation): Statement {

@@ -9,6 +9,7 @@ import {
     type PolicyDocument,
     type Statement,
 } from "../../../shared/iam-policies";
+import { createRolePolicy } from "../../../shared/iam-role";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
@@ -88,15 +89,8 @@ export function createAuditLog(
         },
     );
     const groupName = withMockFallback(group.name, `${name}-audit`);
-    const document = pulumi
-        .all([scope, groupName, kmsKeyArn])
-        .apply(([known, knownName, key]) => JSON.stringify(buildAuditPolicy(known, knownName, key)));
-    const policy = new (aws("iam/rolePolicy").RolePolicy)(
-        `${name}-role-audit`,
-        { role: role.name, policy: document },
-        { parent },
-    );
-    return { groupName, policy };
+    const document = pulumi.all([scope, groupName, kmsKeyArn]).apply((known) => buildAuditPolicy(...known));
+    return { groupName, policy: createRolePolicy(aws, context, "role-audit", role, document) };
 }
 
 /** Returns the retention in days. The default never shortens the deployed one, and an argument that does gets a warning. */

@@ -3,6 +3,7 @@ import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
 import { policyDocument, type PolicyDocument } from "../../../shared/iam-policies";
+import { createRolePolicy } from "../../../shared/iam-role";
 
 /** Below the 80% at which a node gives up audit entries that it cannot send. */
 const MAX_DISK_PERCENT = 75;
@@ -64,13 +65,8 @@ export function listNodeAlarms(clusterName: string): readonly Alarm[] {
 }
 
 export function watchNodeMetrics(context: AlarmContext, clusterName: string, role: Role): pulumi.Resource[] {
-    const { aws, name, parent } = context;
     return [
-        new (aws("iam/rolePolicy").RolePolicy)(
-            `${name}-role-metrics`,
-            { role: role.name, policy: JSON.stringify(buildMetricsPolicy(clusterName)) },
-            { parent },
-        ),
+        createRolePolicy(context.aws, context, "role-metrics", role, buildMetricsPolicy(clusterName)),
         ...listNodeAlarms(clusterName).map((alarm) => createAlarm(context, alarm)),
     ];
 }

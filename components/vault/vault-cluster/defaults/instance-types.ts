@@ -2,8 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import { orUnknown } from "../../../shared/arguments/plain-values";
-import type { CheckFailure } from "../../../../provider/engine/resource";
-import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { findIncompatibleTypes } from "../../../../provider/vault/nodes/instance-types";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
@@ -34,19 +33,12 @@ const CANDIDATES = {
 /** Each type is one spot pool in each zone. AWS recommends ten. */
 const MAX_TYPES = 10;
 
-/** The candidates that EC2 offers, by zone. */
-type Offerings = ReadonlyMap<string, readonly string[]>;
-
-export interface TypeSources {
-    readonly existing: pulumi.Output<ExistingCluster>;
-    readonly image: pulumi.Output<GetAmiResult>;
-    readonly subnets: pulumi.Output<Subnet[]>;
-}
-
 export function resolveInstanceTypes(
     context: ClusterContext,
     args: VaultClusterArgs,
-    { existing, image, subnets }: TypeSources,
+    existing: pulumi.Output<ExistingCluster>,
+    image: pulumi.Output<GetAmiResult>,
+    subnets: pulumi.Output<Subnet[]>,
 ): pulumi.Output<string[]> {
     if (args.instanceTypes !== undefined) return pulumi.output(args.instanceTypes);
     const mode = getMode(args);
@@ -84,19 +76,14 @@ async function lookUpTypes(
         "ec2:DescribeInstanceTypeOfferings",
         aws("ec2/getInstanceTypeOfferings").getInstanceTypeOfferings(query, { parent }),
     );
-    const offerings: Offerings = new Map(
+    const offerings = new Map(
         zones.map((zone) => [zone, instanceTypes.filter((_type, index) => locations[index] === zone)]),
     );
     const types = candidates
         .filter((type) => [...offerings.values()].every((offered) => offered.includes(type)))
         .slice(0, MAX_TYPES);
-    throwIfFailures("VaultCluster", name, validateChoice(mode, types, offerings));
-    return types;
-}
-
-function validateChoice(mode: Mode, types: readonly string[], offerings: Offerings): readonly CheckFailure[] {
-    if (validateInstanceTypes(mode, types).length === 0) return [];
+    if (validateInstanceTypes(mode, types).length === 0) return types;
     const counts = [...offerings].map(([zone, offered]) => `${zone} has ${offered.length}`).join(", ");
     const reason = `Too few of the default types are offered in all of the subnets' zones (${counts}). List the instance types, or give subnets in other zones.`;
-    return [{ property: "instanceTypes", reason }];
+    throw invalidArgsError("VaultCluster", name, [{ property: "instanceTypes", reason }]);
 }

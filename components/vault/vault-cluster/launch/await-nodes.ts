@@ -68,6 +68,12 @@ export function awaitNodes(
             await guard(() => awaitLaunch(parent, plan, planned, options));
             return options;
         });
+    const awaitUpgrade = async ({ rollout, refreshesGroup }: Upgrade, options: WaitOptions) => {
+        const { nodeTimeoutMs } = plan;
+        const list = () => listNodes(parent, clusterName, rollout);
+        if (refreshesGroup && nodeTimeoutMs !== undefined)
+            await guard(() => waitForUpgrade({ ...options, nodeTimeoutMs, listNodes: list }));
+    };
     const launched = valueIfKnown(launch);
     // Avoid an unhandled rejection: what waits for the nodes reports the failure.
     launched.catch(() => undefined);
@@ -75,7 +81,7 @@ export function awaitNodes(
         launched,
         release: launch.apply((options) =>
             upgrade.apply(async (planned) => {
-                if (options !== undefined) await guard(() => awaitUpgrade(parent, plan, planned, options));
+                if (options !== undefined) await awaitUpgrade(planned, options);
                 return formatRelease(planned.rollout);
             }),
         ),
@@ -103,21 +109,6 @@ async function awaitLaunch(
             );
         },
     );
-}
-
-async function awaitUpgrade(
-    parent: pulumi.Resource,
-    { nodeTimeoutMs }: ClusterPlan,
-    { rollout, refreshesGroup }: Upgrade,
-    options: WaitOptions,
-): Promise<void> {
-    const { clusterName } = options;
-    if (!refreshesGroup || nodeTimeoutMs === undefined) return;
-    await waitForUpgrade({
-        ...options,
-        nodeTimeoutMs,
-        listNodes: () => listNodes(parent, clusterName, rollout),
-    });
 }
 
 /** Asks AWS directly, with the settings of the group's provider. A test with mocks must reach no account. */

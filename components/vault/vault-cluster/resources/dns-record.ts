@@ -27,12 +27,6 @@ const storedRecordSchema = z.object({
     aliases: z.tuple([z.object({ name: z.string() })]),
 });
 
-export interface RecordSources {
-    readonly existing: pulumi.Output<ExistingCluster>;
-    readonly vpcId: pulumi.Output<string>;
-    readonly balancer: Balancer;
-}
-
 interface RecordName {
     readonly zoneId: string;
     readonly serverName: string;
@@ -47,7 +41,9 @@ interface LiveRecord {
 export function createDnsRecords(
     context: ClusterContext,
     { privateZoneId, serverName }: VaultClusterArgs,
-    { existing, vpcId, balancer: { loadBalancer } }: RecordSources,
+    existing: pulumi.Output<ExistingCluster>,
+    vpcId: pulumi.Output<string>,
+    { loadBalancer }: Balancer,
 ): readonly pulumi.Resource[] {
     void context.guard(() => warnIfRecordIsDropped(context, { privateZoneId, serverName }));
     if (privateZoneId === undefined) return [];
@@ -87,7 +83,7 @@ export function createDnsRecords(
  */
 async function warnIfRecordIsDropped(
     { parent, protection, readChildren }: ClusterContext,
-    declared: { readonly privateZoneId: pulumi.Input<string> | undefined; readonly serverName: string },
+    declared: Pick<VaultClusterArgs, "privateZoneId" | "serverName">,
 ): Promise<void> {
     const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
     const name = deployed?.outputs.name;

@@ -1,4 +1,5 @@
 /** Creates VaultCluster's Auto Scaling group, and the lifecycle hooks that wait for nodes to join and leave Raft. */
+import type { LifecycleHookArgs } from "@pulumi/aws/autoscaling/lifecycleHook";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Group } from "@pulumi/aws/autoscaling/group";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
@@ -123,31 +124,24 @@ export function createLifecycleHooks(
     { lifecycleHook, joinHook }: Pick<PlannedSettings, "lifecycleHook" | "joinHook">,
 ): readonly pulumi.Resource[] {
     const { LifecycleHook } = aws("autoscaling/lifecycleHook");
-    const options = { parent: context.parent, ...context.protection };
-    const autoscalingGroupName = group.name;
-    // If this hook times out, the instance terminates, and autopilot removes its node from Raft later.
-    const leave = new LifecycleHook(
-        `${context.name}-leave`,
-        {
+    const createHook = (suffix: string, transition: string, args: Partial<LifecycleHookArgs>) =>
+        new LifecycleHook(
+            `${context.name}-${suffix}`,
+            { ...args, autoscalingGroupName: group.name, lifecycleTransition: `autoscaling:${transition}` },
+            { parent: context.parent, ...context.protection },
+        );
+    return [
+        // If this hook times out, the instance terminates, and autopilot removes its node from Raft later.
+        createHook("leave", "EC2_INSTANCE_TERMINATING", {
             name: lifecycleHook,
-            autoscalingGroupName,
-            lifecycleTransition: "autoscaling:EC2_INSTANCE_TERMINATING",
             heartbeatTimeout: LEAVE_TIMEOUT_SECONDS,
             defaultResult: "CONTINUE",
-        },
-        options,
-    );
-    // If this hook times out, the new instance is abandoned, and the instance that it was to replace keeps running.
-    const join = new LifecycleHook(
-        `${context.name}-join`,
-        {
+        }),
+        // If this hook times out, the new instance is abandoned, and the instance that it was to replace keeps running.
+        createHook("join", "EC2_INSTANCE_LAUNCHING", {
             name: joinHook,
-            autoscalingGroupName,
-            lifecycleTransition: "autoscaling:EC2_INSTANCE_LAUNCHING",
             heartbeatTimeout: JOIN_TIMEOUT_SECONDS,
             defaultResult: "ABANDON",
-        },
-        options,
-    );
-    return [leave, join];
+        }),
+    ];
 }

@@ -1,4 +1,5 @@
-/** Creates VaultCluster's launch template, and collects the tags for its instances. */
+/** Creates VaultCluster's launch template with its instance profile, and collects the tags for its instances. */
+import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import { aws } from "../aws";
@@ -9,7 +10,7 @@ import { RELEASE_TAG, formatRelease, VERSION_TAG, type Rollout } from "../upgrad
 import type { TaggedContext } from "../../../shared/component-context";
 
 export interface LaunchArgs extends NodeInputs {
-    readonly profileArn: pulumi.Output<string>;
+    readonly role: Role;
     readonly securityGroupId: pulumi.Output<string>;
     /** The NodeRelease resource, which takes a Vault snapshot before an upgrade, and so must be deployed first. */
     readonly release: pulumi.Resource;
@@ -21,6 +22,11 @@ export interface LaunchArgs extends NodeInputs {
 export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): LaunchTemplate {
     const { image, rollout, volumeKeyArn } = args;
     const version = getServerVersion(args.plan.settings.binary);
+    const profile = new (aws("iam/instanceProfile").InstanceProfile)(
+        `${context.name}-profile`,
+        { role: args.role.name, tags: context.tags },
+        { parent: context.parent },
+    );
     return new (aws("ec2/launchTemplate").LaunchTemplate)(
         `${context.name}-template`,
         {
@@ -30,7 +36,7 @@ export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): 
                     `A node of the Vault cluster${revision === 0 ? "" : `, revision ${revision}`}`,
             ),
             imageId: image.id,
-            iamInstanceProfile: { arn: args.profileArn },
+            iamInstanceProfile: { arn: profile.arn },
             // With a hop limit of 1, a container or proxy on the instance cannot obtain its credentials.
             metadataOptions: {
                 httpEndpoint: "enabled",

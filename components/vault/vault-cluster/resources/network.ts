@@ -134,7 +134,7 @@ function listInnerRules(
         port: number,
         peer: Peer,
         description: string,
-    ): Rule => ({ suffix: `${owner}-${suffix}`, owner: owner, direction, port, peer, description });
+    ): Rule => ({ suffix: `${owner}-${suffix}`, owner, direction, port, peer, description });
     const node = { group: groups.node };
     const balancer = { group: groups.balancer };
     // A Session Manager tunnel through a node ends at the balancer, which may route it back to the same node. AWS

@@ -4,6 +4,7 @@ import type { Role } from "@pulumi/aws/iam/role";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { ArnScope } from "../../../shared/iam-policies";
+import { createRolePolicy } from "../../../shared/iam-role";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
 import { aws } from "../aws";
@@ -11,20 +12,8 @@ import { locateServiceSecret, packService } from "../node/service";
 import type { NodeSettings } from "../node/settings";
 import { shortDigest } from "../upgrade/node-release";
 
-export interface NodeFilesArgs {
-    readonly tlsSecret: Secret;
-    readonly binary: NodeSettings["binary"];
-    readonly role: Role;
-    readonly arnScope: pulumi.Output<ArnScope>;
-}
-
-/** Returns the resources that must exist before a node of this release starts. */
-export function provideNodeFiles(context: ComponentContext, args: NodeFilesArgs): readonly pulumi.Resource[] {
-    return [storeService(context, args.tlsSecret), ...allowDownloads(context, args)];
-}
-
 /** Secrets Manager keeps replaced versions, and a node picks the one with the digest in its user data. */
-function storeService({ name, parent, tags }: ComponentContext, tlsSecret: Secret): pulumi.Resource {
+export function storeService({ name, parent, tags }: ComponentContext, tlsSecret: Secret): pulumi.Resource {
     const secret = new (aws("secretsmanager/secret").Secret)(
         `${name}-service`,
         {
@@ -49,15 +38,18 @@ function storeService({ name, parent, tags }: ComponentContext, tlsSecret: Secre
  * Other objects get a new policy, because Pulumi deletes the old one only at the end of a successful deployment. Until
  * then, the group may still launch nodes that need the old objects.
  */
-function allowDownloads(
-    { name, parent }: ComponentContext,
-    { binary, role, arnScope }: NodeFilesArgs,
+export function allowDownloads(
+    context: ComponentContext,
+    binary: NodeSettings["binary"],
+    role: Role,
+    arnScope: pulumi.Output<ArnScope>,
 ): readonly pulumi.Resource[] {
     const objects = listS3Objects(
         [binary, binary.sealPlugin].map((file) => (file && "url" in file ? file.url : undefined)),
     );
     if (objects.length === 0) return [];
-    const policy = arnScope.apply((scope) => JSON.stringify(buildDownloadPolicy(scope, objects)));
-    const childName = `${name}-role-download-${shortDigest(objects).slice(0, 8)}`;
-    return [new (aws("iam/rolePolicy").RolePolicy)(childName, { role: role.name, policy }, { parent })];
+    const policy = arnScope.apply((scope) => buildDownloadPolicy(scope, objects));
+    return [
+        createRolePolicy(aws, context, `role-download-${shortDigest(objects).slice(0, 8)}`, role, policy),
+    ];
 }

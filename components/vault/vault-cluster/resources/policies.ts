@@ -6,16 +6,14 @@
  * AWS's reference. Only real AWS can show that EC2 can assume the role.
  */
 import {
-    accountPrincipal,
     keyAdminStatement,
     policyDocument,
     SEAL_ACTIONS,
-    viaServiceCondition,
     type ArnScope,
     type PolicyDocument,
-    type Statement,
 } from "../../../shared/iam-policies";
 import { locateServiceSecret } from "../node/service";
+import { allowSealing, allowTlsFiles } from "../seal/policies";
 
 /**
  * Builds the policy of the KMS key that seals Vault. The account's administrators may manage and delete the key, which
@@ -30,27 +28,11 @@ export function buildSealKeyPolicy(
     roleArn: string,
     sealUsers: readonly string[] = [],
 ): PolicyDocument {
-    const account = accountPrincipal(scope);
-    const allowSealing = (Sid: string, roles: string | readonly string[]): Statement => ({
-        Sid,
-        Effect: "Allow",
-        Principal: account,
-        Action: SEAL_ACTIONS,
-        Resource: ["*"],
-        Condition: { ArnEquals: { "aws:PrincipalArn": roles } },
-    });
     return policyDocument([
         keyAdminStatement(scope),
-        allowSealing("SealOfTheNodes", roleArn),
-        ...(sealUsers.length > 0 ? [allowSealing("SealOfOthers", sealUsers)] : []),
-        {
-            Sid: "TlsFilesThroughSecretsManager",
-            Effect: "Allow",
-            Principal: account,
-            Action: ["kms:Decrypt", "kms:GenerateDataKey"],
-            Resource: ["*"],
-            Condition: { StringEquals: viaServiceCondition("secretsmanager", scope) },
-        },
+        allowSealing("SealOfTheNodes", scope, roleArn),
+        ...(sealUsers.length > 0 ? [allowSealing("SealOfOthers", scope, sealUsers)] : []),
+        allowTlsFiles("TlsFilesThroughSecretsManager", scope),
     ]);
 }
 

@@ -1,4 +1,4 @@
-/** Builds the key policies of a multi-region seal key and of its replicas. */
+/** Builds the statements of a seal key's policy, and the policies of its replicas. */
 import {
     accountPrincipal,
     keyAdminStatement,
@@ -11,17 +11,25 @@ import {
 } from "../../../shared/iam-policies";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 
+function allowAccount(Sid: string, scope: ArnScope, Action: readonly string[]): Statement {
+    return { Sid, Effect: "Allow", Principal: accountPrincipal(scope), Action, Resource: ["*"] };
+}
+
+export function allowSealing(Sid: string, scope: ArnScope, roles: string | readonly string[]): Statement {
+    const Condition = { ArnEquals: { "aws:PrincipalArn": roles } };
+    return { ...allowAccount(Sid, scope, SEAL_ACTIONS), Condition };
+}
+
+export function allowTlsFiles(Sid: string, scope: ArnScope): Statement {
+    const Condition = { StringEquals: viaServiceCondition("secretsmanager", scope) };
+    return { ...allowAccount(Sid, scope, ["kms:Decrypt", "kms:GenerateDataKey"]), Condition };
+}
+
 /** Lets the account's administrators replicate the key as well. */
 export function allowReplication({ Statement: statements }: PolicyDocument, scope: ArnScope): PolicyDocument {
     return policyDocument([
         ...statements,
-        {
-            Sid: "ReplicationByTheAccount",
-            Effect: "Allow",
-            Principal: accountPrincipal(scope),
-            Action: ["kms:ReplicateKey"],
-            Resource: ["*"],
-        },
+        allowAccount("ReplicationByTheAccount", scope, ["kms:ReplicateKey"]),
     ]);
 }
 
@@ -37,31 +45,17 @@ export interface ReplicaUsers {
  * @param scope the key's account, and the replica's region
  */
 export function buildReplicaPolicy(scope: ArnScope, users: ReplicaUsers): PolicyDocument {
-    const allow = (Sid: string, account: string, Action: readonly string[]): Statement => ({
-        Sid,
-        Effect: "Allow",
-        Principal: accountPrincipal({ ...scope, account }),
-        Action,
-        Resource: ["*"],
-    });
     const allowRecovery = (account: string): readonly Statement[] => [
         {
-            ...allow(`SealOfNodesIn${account}`, account, SEAL_ACTIONS),
+            ...allowAccount(`SealOfNodesIn${account}`, { ...scope, account }, SEAL_ACTIONS),
             Condition: { StringEquals: { [`aws:PrincipalTag/${SEAL_KEY_TAG}`]: users.keyId } },
         },
-        {
-            ...allow(`TlsFilesIn${account}`, account, ["kms:Decrypt", "kms:GenerateDataKey"]),
-            Condition: { StringEquals: viaServiceCondition("secretsmanager", scope) },
-        },
-        allow(`PreviewsIn${account}`, account, ["kms:DescribeKey"]),
+        allowTlsFiles(`TlsFilesIn${account}`, { ...scope, account }),
+        allowAccount(`PreviewsIn${account}`, { ...scope, account }, ["kms:DescribeKey"]),
     ];
-    const others: Statement = {
-        ...allow("SealOfOthers", scope.account, SEAL_ACTIONS),
-        Condition: { ArnEquals: { "aws:PrincipalArn": users.sealUsers } },
-    };
     return policyDocument([
         keyAdminStatement(scope),
         ...[...new Set([scope.account, ...users.recoveryAccounts])].flatMap(allowRecovery),
-        ...(users.sealUsers.length > 0 ? [others] : []),
+        ...(users.sealUsers.length > 0 ? [allowSealing("SealOfOthers", scope, users.sealUsers)] : []),
     ]);
 }

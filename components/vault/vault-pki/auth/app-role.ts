@@ -1,6 +1,5 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
-import type * as Vault from "@pulumi/vault";
 import { listDependencies } from "../../../shared/chain";
 import { withoutDependencies } from "../../../shared/output-dependencies";
 import { registerNamespace } from "../../namespaces";
@@ -47,10 +46,8 @@ export function getAppRoleSuffix(property: string): string {
 }
 
 /** Returns the role's fields that depend on no output. */
-export function buildAppRoleFields({
-    secretIdTtl,
-    tokenTtl,
-}: AppRoleSettings): Omit<Vault.approle.AuthBackendRoleArgs, "roleName"> {
+export function buildAppRoleFields(settings: AppRoleSettings) {
+    const { secretIdTtl, tokenTtl } = settings;
     return {
         bindSecretId: true,
         secretIdTtl,
@@ -87,20 +84,17 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
         .output(options.boundCidrs)
         .apply((cidrs) => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`));
     const policy = createPolicy(name, `${suffix}-policy`, context);
-    const role = chain.add(
-        (opts) =>
-            new approle.AuthBackendRole(
-                `${name}-${suffix}`,
-                {
-                    backend,
-                    roleName: settings.name,
-                    ...buildAppRoleFields(settings),
-                    secretIdBoundCidrs: boundRanges.apply(({ forSecretIds }) => [...forSecretIds]),
-                    tokenBoundCidrs: boundRanges.apply(({ forTokens }) => [...forTokens]),
-                    tokenPolicies: [withoutDependencies(policy.name)],
-                },
-                opts,
-            ),
+    const role = chain.create(
+        approle.AuthBackendRole,
+        `${name}-${suffix}`,
+        {
+            backend,
+            roleName: settings.name,
+            ...buildAppRoleFields(settings),
+            secretIdBoundCidrs: boundRanges.apply(({ forSecretIds }) => [...forSecretIds]),
+            tokenBoundCidrs: boundRanges.apply(({ forTokens }) => [...forTokens]),
+            tokenPolicies: [withoutDependencies(policy.name)],
+        },
         takeover.importOptions(property),
     );
     const plan = {
@@ -110,21 +104,20 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
         path: `auth/${backend}/role/${settings.name}`,
         fields: { backend, roleName: settings.name, ttl: 0, ...buildSecretIdFields(settings) },
     };
+    const secretIdArgs = {
+        backend,
+        roleName: withoutDependencies(role.roleName),
+        // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as deleted.
+        withWrappedAccessor: true,
+        ...buildSecretIdFields(settings),
+    };
     const { secretId, record } = declareSecretId(name, plan, context, (ended) =>
         chain.add(
             (opts) =>
-                new approle.AuthBackendRoleSecretId(
-                    `${name}-${suffix}-secret-id`,
-                    {
-                        backend,
-                        roleName: withoutDependencies(role.roleName),
-                        // Track the secret id's accessor. By default, the provider treats an unwrapped secret id as
-                        // deleted.
-                        withWrappedAccessor: true,
-                        ...buildSecretIdFields(settings),
-                    },
-                    { ...opts, dependsOn: listDependencies([ended.then((all) => all.at(-1) ?? role)]) },
-                ),
+                new approle.AuthBackendRoleSecretId(`${name}-${suffix}-secret-id`, secretIdArgs, {
+                    ...opts,
+                    dependsOn: listDependencies([ended.then((all) => all.at(-1) ?? role)]),
+                }),
             // Do not delete the secret id directly: the provider would use the token API, which fails or does nothing once
             // the secret id is unwrapped. Deleting the role deletes its secret ids anyway.
             { retainOnDelete: true, additionalSecretOutputs: ["secretId", "wrappingToken"] },

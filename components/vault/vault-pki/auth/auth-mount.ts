@@ -21,11 +21,8 @@ export function declareAuthMount(
     const description = takeover.markAsOwned("AppRoles of an issuing authority");
     const { AuthBackend } = loadVault();
     // The chain makes Pulumi create resources one at a time. `takeover` imports a mount that is already in Vault.
-    chain.add(
-        (opts) =>
-            new AuthBackend(`${name}-auth`, { type: "approle", path: authMount, description, ...tune }, opts),
-        takeover.importOptions("authMount"),
-    );
+    const args = { type: "approle", path: authMount, description, ...tune };
+    chain.create(AuthBackend, `${name}-auth`, args, takeover.importOptions("authMount"));
 }
 
 /**

@@ -1,15 +1,14 @@
 /** Creates what VaultPki's clients need to sign in: AppRoles, or only policies for those that sign in by JWT. */
-import type * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../../provider/shared/errors";
 import type { PkiContext } from "../context";
 import type { VaultPkiSettings } from "../settings";
-import { createAppRole, type AppRoleAccess } from "./app-role";
+import { type AppRoleAccess, type AppRoleOptions, createAppRole } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
 import { withSecretIdExpiry } from "./secret-id-expiry";
-import { createCanaryMount, createSnapshotRole, type SnapshotAccess } from "./snapshot-role";
+import { createCanaryMount, type SnapshotAccess } from "./snapshot-role";
 import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
-import type { ParsedPkiArgs } from "../schema";
+import type { AppRoleProperty, ParsedPkiArgs } from "../schema";
 import { quoteArgument } from "../../../../provider/shared/text/naming";
 
 export interface Clients {
@@ -36,46 +35,28 @@ export function createClients(
     const authMountReleased = managesAuthMount
         ? undefined
         : releaseAuthMount(name, parent, context.readChildren);
-    const shared = { backend: settings.authMount };
-    const createRole = (
-        property: "certManager" | "drill",
-        boundCidrs: pulumi.Input<pulumi.Input<string>[]>,
-    ): AppRoleAccess | undefined => {
+    const createRole = (property: AppRoleProperty, boundCidrs: AppRoleOptions["boundCidrs"] = []) => {
         const role = settings[property];
-        return role && createAppRole(name, { ...shared, property, settings: role, boundCidrs }, context);
+        if (role === undefined) return undefined;
+        const options = { property, settings: role, boundCidrs, backend: settings.authMount };
+        return { options, access: createAppRole(name, options, context) };
     };
-    const certManagerAccess = args.certManager && createRole("certManager", args.certManager.boundCidrs);
+    const certManagerRole = createRole("certManager", args.certManager?.boundCidrs);
     if (canaryMount !== undefined) createCanaryMount(name, canaryMount, context);
-    const snapshotAccess =
-        snapshot &&
-        args.snapshot &&
-        createSnapshotRole(
-            name,
-            { ...shared, settings: snapshot, boundCidrs: args.snapshot.boundCidrs },
-            context,
-        );
-    const drillAccess = createRole("drill", DRILL_CIDRS);
+    const snapshotRole = createRole("snapshot", args.snapshot?.boundCidrs);
+    const drillRole = createRole("drill", DRILL_CIDRS);
     const workloadRoles = args.workloads && createWorkloadRoles(name, args.workloads, context);
     // `withSecretIdExpiry` asks Vault when a secret id expires. These lookups come last in the chain, so that a failed
     // lookup does not block the creation of anything else.
-    const withExpiry = <Access extends AppRoleAccess>(
-        access: Access,
-        property: "certManager" | "snapshot" | "drill",
-    ): Access => {
-        const role = settings[property];
-        return role
-            ? withSecretIdExpiry(name, access, { property, settings: role }, context.chain, parent)
-            : access;
+    const [certManagerAccess, snapshotAccess, drillAccess] = [certManagerRole, snapshotRole, drillRole].map(
+        (role) => role && withSecretIdExpiry(name, role.access, role.options, context),
+    );
+    const approles = {
+        ...(certManagerAccess && { certManager: certManagerAccess }),
+        snapshot: snapshot && snapshotAccess && { ...snapshotAccess, canaryMount: snapshot.canaryMount },
+        drill: drillAccess,
     };
-    return {
-        approles: {
-            ...(certManagerAccess && { certManager: withExpiry(certManagerAccess, "certManager") }),
-            snapshot: snapshotAccess && withExpiry(snapshotAccess, "snapshot"),
-            drill: drillAccess && withExpiry(drillAccess, "drill"),
-        },
-        workloadRoles: workloadRoles ?? {},
-        authMountReleased,
-    };
+    return { approles, workloadRoles: workloadRoles ?? {}, authMountReleased };
 }
 
 /**

@@ -10,9 +10,6 @@ export function createPolicy(
 ): Vault.Policy {
     const policy = policies.find((each) => each.suffix === suffix);
     if (policy === undefined) throw new Error(`the policy ${suffix} is not listed`);
-    const { Policy } = loadVault();
-    return chain.add(
-        (opts) => new Policy(`${name}-${suffix}`, { name: policy.name, policy: policy.rules }, opts),
-        takeover.policyOptions(policy),
-    );
+    const args = { name: policy.name, policy: policy.rules };
+    return chain.create(loadVault().Policy, `${name}-${suffix}`, args, takeover.policyOptions(policy));
 }

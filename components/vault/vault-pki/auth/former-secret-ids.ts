@@ -59,8 +59,7 @@ export function declareSecretId(
                 disableRead: true,
                 disableDelete: true,
             };
-            const { Endpoint } = loadVault().generic;
-            return chain.add((opts) => new Endpoint(`${name}-${suffix}-ended-${accessor}`, args, opts));
+            return chain.create(loadVault().generic.Endpoint, `${name}-${suffix}-ended-${accessor}`, args);
         });
     const surveyed = guard(() => surveySecretIds(plan, context));
     const before = surveyed.then((survey) =>

@@ -51,6 +51,7 @@ export interface AdministeredPaths {
  * issuing certificates, or changing the issuer, role and settings, which the Pulumi program manages.
  */
 export function buildAdminPolicy({ mount, authMount, appRoles }: AdministeredPaths): string {
+    const rolesPath = `auth/${authMount}/role`;
     const listablePaths = ["certs", "certs/revoked", "roles", "issuers", "keys"];
     const readablePaths = ["cert/*", "roles/*", "issuer/*", "config/*", "tidy-status"];
     return renderPolicy([
@@ -60,14 +61,10 @@ export function buildAdminPolicy({ mount, authMount, appRoles }: AdministeredPat
         { path: `${mount}/crl/rotate`, capabilities: ["read", "update"] },
         { path: `${mount}/tidy`, capabilities: ["update"] },
         ...appRoles.flatMap((role): Rule[] => [
-            { path: `auth/${authMount}/role/${role}/role-id`, capabilities: ["read"] },
-            {
-                path: `auth/${authMount}/role/${role}/secret-id`,
-                capabilities: ["list", "update"],
-                wrapped: true,
-            },
-            { path: `auth/${authMount}/role/${role}/secret-id-accessor/lookup`, capabilities: ["update"] },
-            { path: `auth/${authMount}/role/${role}/secret-id-accessor/destroy`, capabilities: ["update"] },
+            { path: `${rolesPath}/${role}/role-id`, capabilities: ["read"] },
+            { path: `${rolesPath}/${role}/secret-id`, capabilities: ["list", "update"], wrapped: true },
+            { path: `${rolesPath}/${role}/secret-id-accessor/lookup`, capabilities: ["update"] },
+            { path: `${rolesPath}/${role}/secret-id-accessor/destroy`, capabilities: ["update"] },
         ]),
     ]);
 }

@@ -11,6 +11,7 @@ const LABELS = [
     "jwt-snapshot",
     "jwt-drill",
 ] as const;
+type Label = (typeof LABELS)[number];
 
 /** The suffixes of the resource names of all policies that a VaultPki can have. */
 export const POLICY_SUFFIXES = LABELS.map((label) => `${label}-policy`);
@@ -30,12 +31,7 @@ export function buildPolicyName(mount: string, name: string): string {
 
 export function listPolicies(settings: VaultPkiSettings): readonly DeclaredPolicy[] {
     const { mount, authMount, role, canaryMount, certManager, snapshot, drill, workloads } = settings;
-    const describe = (
-        label: (typeof LABELS)[number],
-        rules: string,
-        name: string = label,
-        property = "mount",
-    ) => ({
+    const describe = (label: Label, rules: string, name: string = label, property = "mount") => ({
         suffix: `${label}-policy`,
         name: buildPolicyName(mount, name),
         rules,

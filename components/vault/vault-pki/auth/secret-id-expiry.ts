@@ -1,7 +1,6 @@
 /** Looks up when an AppRole's secret id expires, and warns in previews and updates as that time approaches. */
 import * as pulumi from "@pulumi/pulumi";
-import type { ResourceChain } from "../../../shared/chain";
-import { warn } from "../../../shared/warn";
+import type { PkiContext } from "../context";
 import { getAppRoleSuffix, type AppRoleAccess, type AppRoleOptions } from "./app-role";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
@@ -11,15 +10,13 @@ import { nameProperty, spellArgument } from "../../../../provider/shared/text/na
 const WARNING_PERIOD_MS = 30 * 86_400_000;
 
 /** Returns `access` with `secretIdEnd` set to the expiry time, or unchanged if the secret id never expires. */
-export function withSecretIdExpiry<Access extends AppRoleAccess>(
+export function withSecretIdExpiry(
     name: string,
-    access: Access,
-    { property, settings }: Pick<AppRoleOptions, "property" | "settings">,
-    chain: ResourceChain,
-    component: pulumi.ComponentResource,
-): Access {
+    access: AppRoleAccess,
+    { property, settings }: AppRoleOptions,
+    { chain, warn }: PkiContext,
+): AppRoleAccess {
     if (settings.secretIdTtl === 0) return access;
-    const { generic } = loadVault();
     // Vault's lookup is a POST, so it is declared as an Endpoint resource that only writes.
     const lookupArgs = {
         path: `auth/${access.path}/role/${access.roleName}/secret-id-accessor/lookup`,
@@ -28,9 +25,10 @@ export function withSecretIdExpiry<Access extends AppRoleAccess>(
         disableRead: true,
         disableDelete: true,
     };
-    const lookup = chain.add(
-        (opts) =>
-            new generic.Endpoint(`${name}-${getAppRoleSuffix(property)}-secret-id-end`, lookupArgs, opts),
+    const lookup = chain.create(
+        loadVault().generic.Endpoint,
+        `${name}-${getAppRoleSuffix(property)}-secret-id-end`,
+        lookupArgs,
         // Replace the lookup when the secret id changes. Otherwise the preview would show the old id's expiry.
         { replaceOnChanges: ["dataJson"] },
     );
@@ -40,7 +38,7 @@ export function withSecretIdExpiry<Access extends AppRoleAccess>(
     secretIdEnd.apply((expiry) => {
         const warning =
             expiry === undefined ? undefined : getExpiryWarning(new Date(expiry), settings, new Date());
-        if (warning !== undefined) warn(`${name}: ${nameProperty(property)}: ${warning}`, component);
+        if (warning !== undefined) warn(`${nameProperty(property)}: ${warning}`);
     });
     return { ...access, secretIdEnd };
 }

@@ -1,15 +1,10 @@
-/** Creates the AppRole that takes Vault snapshots, and a mount for the canary: a marker written before a snapshot. */
-import { createAppRole, type AppRoleAccess, type AppRoleOptions } from "./app-role";
+/** Describes the AppRole that takes Vault snapshots, and creates the canary's mount: a marker written before each. */
+import type { AppRoleAccess } from "./app-role";
 import type { PkiContext } from "../context";
 import { CANARY_DESCRIPTION } from "../existing/survey";
-import type { SnapshotRoleSettings } from "../settings";
 import { loadVault } from "../vault";
 import { locatePage } from "../../../../provider/shared/manual";
 import { spellArgument } from "../../../../provider/shared/text/naming";
-
-export interface SnapshotRoleOptions extends Pick<AppRoleOptions, "boundCidrs" | "backend"> {
-    readonly settings: SnapshotRoleSettings;
-}
 
 /** The values that a client needs to sign in and take snapshots. */
 export interface SnapshotAccess extends AppRoleAccess {
@@ -29,16 +24,7 @@ export function createCanaryMount(name: string, path: string, context: PkiContex
         options: { version: "1" },
         description: takeover.markAsOwned(CANARY_DESCRIPTION),
     };
-    chain.add((opts) => new Mount(`${name}-canary`, mountArgs, opts), takeover.importOptions("canaryMount"));
-}
-
-export function createSnapshotRole(
-    name: string,
-    options: SnapshotRoleOptions,
-    context: PkiContext,
-): SnapshotAccess {
-    const { canaryMount } = options.settings;
-    return { ...createAppRole(name, { ...options, property: "snapshot" }, context), canaryMount };
+    chain.create(Mount, `${name}-canary`, mountArgs, takeover.importOptions("canaryMount"));
 }
 
 /** Returns the warning for a snapshot role outside the root namespace, the only one that has `sys/storage`. */

@@ -38,10 +38,8 @@ export function createAuthority(
     name: string,
     settings: VaultPkiSettings,
     context: PkiContext,
-    {
-        validatedIssuer,
-        signIssuer,
-    }: { validatedIssuer: ValidatedIssuer | undefined; signIssuer: SignIssuer | undefined },
+    validatedIssuer: ValidatedIssuer | undefined,
+    signIssuer: SignIssuer | undefined,
 ): Authority {
     // `chain` creates resources one at a time. `takeover` imports objects that exist in Vault but not in state.
     const { chain, takeover, warn } = context;
@@ -50,27 +48,20 @@ export function createAuthority(
     const retention = { retainOnDelete: settings.keepOnDestroy };
     for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
     const description = settings.organization + AUTHORITY_DESCRIPTION;
-    const mount = chain.add(
-        (opts) =>
-            new Mount(
-                `${name}-mount`,
-                {
-                    type: "pki",
-                    path: mountPath,
-                    description: takeover.markAsOwned(description),
-                    // The mount's maximum lease limits every certificate that it issues, whatever the role allows.
-                    defaultLeaseTtlSeconds: leafLifetime,
-                    maxLeaseTtlSeconds: leafLifetime,
-                },
-                opts,
-            ),
+    const mount = chain.create(
+        Mount,
+        `${name}-mount`,
+        {
+            type: "pki",
+            path: mountPath,
+            description: takeover.markAsOwned(description),
+            // The mount's maximum lease limits every certificate that it issues, whatever the role allows.
+            defaultLeaseTtlSeconds: leafLifetime,
+            maxLeaseTtlSeconds: leafLifetime,
+        },
         // Replace the mount if its path changes. Otherwise the provider would move the mount with its keys, and the new
         // path's CSRs would fail, because their key names would be taken.
-        {
-            ...retention,
-            replaceOnChanges: ["path"],
-            ...takeover.importOptions("mount"),
-        },
+        { ...retention, replaceOnChanges: ["path"], ...takeover.importOptions("mount") },
     );
     const address = pulumi.output(settings.address).apply((text) => new URL(text).origin);
     const namespace = mount.urn.apply(() => context.namespace.path);
@@ -88,22 +79,19 @@ export function createAuthority(
     configureMount(name, mountUrls, mountPath, chain, { ...retention, ...context.namespace.guardOptions });
     // A generation numbers one of the CA's keys. The list has the current one first, then the previous one, if any.
     const requests = settings.generations.map((generation) =>
-        chain.add(
-            (opts) =>
-                new pkisecret.SecretBackendIntermediateCertRequest(
-                    `${name}-request-${generation}`,
-                    {
-                        backend: mountPath,
-                        type: "internal",
-                        commonName: settings.commonName,
-                        organization: settings.organization,
-                        country: settings.country,
-                        ...KEY_SPECS[settings.keyAlgorithm],
-                        keyName: `generation-${generation}`,
-                        addBasicConstraints: true,
-                    },
-                    opts,
-                ),
+        chain.create(
+            pkisecret.SecretBackendIntermediateCertRequest,
+            `${name}-request-${generation}`,
+            {
+                backend: mountPath,
+                type: "internal",
+                commonName: settings.commonName,
+                organization: settings.organization,
+                country: settings.country,
+                ...KEY_SPECS[settings.keyAlgorithm],
+                keyName: `generation-${generation}`,
+                addBasicConstraints: true,
+            },
             {
                 ...retention,
                 ignoreChanges: FIXED_REQUEST_INPUTS,
@@ -113,14 +101,10 @@ export function createAuthority(
     );
     const [currentRequest] = requests;
     if (currentRequest === undefined) throw new Error("the CA has no CSR");
-    const issuerOptions = {
-        settings,
-        requests: validatedIssuer && requests.map(({ csr }) => csr),
-        retention,
-    };
+    const csrs = validatedIssuer && requests.map(({ csr }) => csr);
     const signed =
         validatedIssuer ?? (signIssuer && describeDevelopmentIssuer(signIssuer(currentRequest.csr)));
-    const issuer = signed && declareSignedIssuer(name, pulumi.output(signed), issuerOptions, context);
+    const issuer = signed && declareSignedIssuer(name, pulumi.output(signed), csrs, settings, context);
     return { request: currentRequest.csr, namespace, issuer };
 }
 
@@ -145,8 +129,7 @@ function configureMount(
     options: Retention & TransformOptions,
 ): void {
     const { pkisecret } = loadVault();
-    const clusterArgs = { backend, ...mountUrls };
-    chain.add((opts) => new pkisecret.BackendConfigCluster(`${name}-cluster`, clusterArgs, opts), options);
+    chain.create(pkisecret.BackendConfigCluster, `${name}-cluster`, { backend, ...mountUrls }, options);
     const urlArgs = {
         backend,
         // The URLs include the issuer's id, because each of the CA's keys has its own certificate and CRL.
@@ -155,7 +138,7 @@ function configureMount(
         crlDistributionPoints: ["{{cluster_aia_path}}/issuer/{{issuer_id}}/crl/der"],
         ocspServers: ["{{cluster_aia_path}}/ocsp"],
     };
-    chain.add((opts) => new pkisecret.SecretBackendConfigUrls(`${name}-urls`, urlArgs, opts), options);
+    chain.create(pkisecret.SecretBackendConfigUrls, `${name}-urls`, urlArgs, options);
     const crlArgs = {
         backend,
         disable: false,
@@ -167,7 +150,7 @@ function configureMount(
         ocspDisable: false,
         ocspExpiry: "12h",
     };
-    chain.add((opts) => new pkisecret.SecretBackendCrlConfig(`${name}-crl`, crlArgs, opts), options);
+    chain.create(pkisecret.SecretBackendCrlConfig, `${name}-crl`, crlArgs, options);
     const tidyArgs = {
         backend,
         enabled: true,
@@ -179,5 +162,5 @@ function configureMount(
         tidyRevokedCertIssuerAssociations: true,
         tidyExpiredIssuers: true,
     };
-    chain.add((opts) => new pkisecret.BackendConfigAutoTidy(`${name}-tidy`, tidyArgs, opts), options);
+    chain.create(pkisecret.BackendConfigAutoTidy, `${name}-tidy`, tidyArgs, options);
 }

@@ -43,25 +43,16 @@ export function chooseChains(storedIssuers: readonly StoredIssuer[], current: Va
     const candidates = storedIssuers
         .map((issuer) => ({ ...issuer, parsed: parseCertificate(issuer.certificate) }))
         .sort((a, b) => rank(b) - rank(a) || a.issuerId.localeCompare(b.issuerId));
+    const idsByCertificate = new Map(candidates.map(({ parsed, issuerId }) => [parsed, issuerId]));
     const chains: Record<string, IssuerChain> = {};
     for (const issuer of candidates) {
         const derivedName = deriveIssuerName(issuer.certificate);
         // Skip issuers that VaultPki never declared. A declared issuer is stored under its derived name.
         if (derivedName !== current.name && derivedName !== issuer.issuerName) continue;
-        const ids = findPathToRoot(issuer, candidates);
+        const path = followIssuers(issuer.parsed, [...idsByCertificate.keys()]);
+        const ids = path.flatMap((link) => idsByCertificate.get(link) ?? []);
         const { usage, leafNotAfterBehavior } = issuer;
-        if (ids !== undefined) chains[derivedName] = { ids, usage, leafNotAfterBehavior };
+        if (path.some(isSelfSigned)) chains[derivedName] = { ids, usage, leafNotAfterBehavior };
     }
     return chains;
-}
-
-function findPathToRoot(child: Candidate, candidates: readonly Candidate[]): string[] | undefined {
-    const path = followIssuers(
-        child.parsed,
-        candidates.map(({ parsed }) => parsed),
-    );
-    if (!path.some(isSelfSigned)) return undefined;
-    return path.flatMap(
-        (link) => [child, ...candidates].find(({ parsed }) => parsed === link)?.issuerId ?? [],
-    );
 }

@@ -93,13 +93,12 @@ function listJavaWarnings(issuer: string, parents: readonly string[]): readonly 
     const { commonNames, extensions } = parseCertificate(issuer);
     // Java only checks the common name if the certificate has no DNS names.
     if (readSubjectAltNames(extensions).dnsNames.length > 0) return [];
-    const names = {
-        dnsNames: commonNames.filter((name) => /^[a-z0-9][a-z0-9.-]*$/i.test(name)),
-        ipAddresses: [],
-    };
+    const dnsNames = commonNames.filter((name) => /^[a-z0-9][a-z0-9.-]*$/i.test(name));
     const [violatingName] = parents.flatMap((pem) => {
         const constraints = readNameConstraints(parseCertificate(pem));
-        return constraints === undefined ? [] : findDisallowedNames(constraints, names);
+        return constraints === undefined
+            ? []
+            : findDisallowedNames(constraints, { dnsNames, ipAddresses: [] });
     });
     if (violatingName === undefined) return [];
     return [

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { SignedCertificates } from "../../../../provider/pki/classes/signed-certificates";
-import type { PkiContext, Retention } from "../context";
+import type { PkiContext } from "../context";
 import type { ValidatedIssuer } from "./issuer";
 import { chooseChains, type IssuerChains } from "./issuer-chains";
 import type { VaultPkiSettings } from "../settings";
@@ -29,32 +29,23 @@ export interface SignedIssuer {
     readonly chains: pulumi.Output<ChosenChains>;
 }
 
-export interface SignedIssuerOptions {
-    readonly settings: VaultPkiSettings;
-    /** The CSRs in PEM, newest key first. Undefined if the same deployment signs the issuer. */
-    readonly requests: readonly pulumi.Output<string>[] | undefined;
-    /** Options that keep a resource in Vault when the stack is destroyed. */
-    readonly retention: Retention;
-}
-
+/** @param requests the CSRs in PEM, newest key first. Undefined if the same deployment signs the issuer. */
 export function declareSignedIssuer(
     name: string,
     validated: pulumi.Output<ValidatedIssuer>,
-    { settings, requests, retention }: SignedIssuerOptions,
+    requests: readonly pulumi.Output<string>[] | undefined,
+    settings: VaultPkiSettings,
     context: PkiContext,
 ): SignedIssuer {
     const { pkisecret } = loadVault();
-    // `resourceSequence.add` declares resources so that Pulumi creates them one at a time.
-    const { chain: resourceSequence } = context;
+    const { chain } = context;
     const backend = settings.mount;
+    const retention = { retainOnDelete: settings.keepOnDestroy };
     const { intermediate, root } = validated.parents;
     if (requests !== undefined) checkAgainstRequests(name, validated, requests, settings, context);
     const { SecretBackendIntermediateSetSigned: SetSigned } = pkisecret;
     const importCertificate = (suffix: string, certificate: pulumi.Output<string>) =>
-        resourceSequence.add(
-            (opts) => new SetSigned(`${name}-${suffix}`, { backend, certificate }, opts),
-            retention,
-        );
+        chain.create(SetSigned, `${name}-${suffix}`, { backend, certificate }, retention);
     // The CA chain is a separate import, so that renewing the intermediate or root does not replace the issuer.
     const chainImport = importCertificate("chain", pulumi.concat(intermediate, root));
     const issuerImport = importCertificate("signed", validated.certificate);
@@ -73,25 +64,22 @@ export function declareSignedIssuer(
             ? pulumi.all([chainIds, validated.name]).apply(([[id], issuerName]) => id ?? issuerName)
             : pulumi.output(importedIds[0]),
     );
-    const issuer = resourceSequence.add(
-        (opts) =>
-            new pkisecret.SecretBackendIssuer(
-                `${name}-issuer`,
-                {
-                    backend,
-                    issuerRef: withoutDependencies(issuerRef),
-                    issuerName: validated.name,
-                    manualChains: withoutDependencies(chainIds),
-                    // Refuse a leaf certificate that would outlive the issuer, rather than shorten it. Once the issuer
-                    // has expired, a shortened leaf would be expired too, and cert-manager would renew it in a loop.
-                    leafNotAfterBehavior: "err",
-                    usage: validated.signsLists.apply(
-                        (signsLists) =>
-                            `${signsLists ? "crl-signing," : ""}issuing-certificates,ocsp-signing,read-only`,
-                    ),
-                },
-                opts,
+    const issuer = chain.create(
+        pkisecret.SecretBackendIssuer,
+        `${name}-issuer`,
+        {
+            backend,
+            issuerRef: withoutDependencies(issuerRef),
+            issuerName: validated.name,
+            manualChains: withoutDependencies(chainIds),
+            // Refuse a leaf certificate that would outlive the issuer, rather than shorten it. Once the issuer
+            // has expired, a shortened leaf would be expired too, and cert-manager would renew it in a loop.
+            leafNotAfterBehavior: "err",
+            usage: validated.signsLists.apply(
+                (signsLists) =>
+                    `${signsLists ? "crl-signing," : ""}issuing-certificates,ocsp-signing,read-only`,
             ),
+        },
         // The provider cannot change `issuerRef` in place. The former issuer is retained for its revocation list.
         { retainOnDelete: true, replaceOnChanges: ["issuerRef"], ...lookupGuard.options },
     );
@@ -100,10 +88,7 @@ export function declareSignedIssuer(
         default: withoutDependencies(issuer.issuerId),
         defaultFollowsLatestIssuer: false,
     };
-    resourceSequence.add(
-        (opts) => new pkisecret.SecretBackendConfigIssuers(`${name}-issuers`, defaultArgs, opts),
-        retention,
-    );
+    chain.create(pkisecret.SecretBackendConfigIssuers, `${name}-issuers`, defaultArgs, retention);
     const formerChainsDeclared = declareFormerChains(name, backend, validated.name, chosenChains, context);
     return {
         path: pulumi.interpolate`${backend}/issuer/${issuer.issuerId}`,
@@ -117,27 +102,20 @@ function checkAgainstRequests(
     validated: pulumi.Output<ValidatedIssuer>,
     requests: readonly pulumi.Output<string>[],
     settings: VaultPkiSettings,
-    { chain: resourceSequence, warn }: PkiContext,
+    { chain, warn }: PkiContext,
 ): void {
     const { root } = validated.parents;
     // Pulumi leaves out a property that resolves to undefined, whatever its type says.
     const intermediate = validated.parents.intermediate.apply(
         (pem) => pem || undefined,
     ) as pulumi.Output<string>;
-    const certificateCheck = resourceSequence.add(
-        (opts) =>
-            new SignedCertificates(
-                `${name}-certificates`,
-                {
-                    signed: { issuer: validated.certificate, intermediate, root },
-                    requests: { issuer: requests.map(withoutDependencies) },
-                    issuesFor: { issuer: [...settings.limits.domains] },
-                    // A leaf keeps the chain that it was issued with.
-                    overlap: settings.limits.leafLifetime,
-                },
-                opts,
-            ),
-    );
+    const certificateCheck = chain.create(SignedCertificates, `${name}-certificates`, {
+        signed: { issuer: validated.certificate, intermediate, root },
+        requests: { issuer: requests.map(withoutDependencies) },
+        issuesFor: { issuer: [...settings.limits.domains] },
+        // A leaf keeps the chain that it was issued with.
+        overlap: settings.limits.leafLifetime,
+    });
     // `answered.issuer` is the index of the CSR that the certificate was signed for. Index 0 is the newest CSR.
     withMockFallback(certificateCheck.answered, {}).apply(({ issuer: requestIndex = 0 }) => {
         if (requestIndex > 0)
@@ -187,7 +165,7 @@ async function declareFormerChains(
     backend: string,
     currentName: pulumi.Output<string>,
     chosenChains: pulumi.Output<ChosenChains>,
-    { chain: resourceSequence, lastUpdate }: PkiContext,
+    { chain, lastUpdate }: PkiContext,
 ): Promise<void> {
     const currentIssuerName = await valueIfKnown(currentName);
     let chains = (await lastUpdate).issuerChains?.chains ?? {};
@@ -205,13 +183,10 @@ async function declareFormerChains(
             });
         });
         const path = `${backend}/issuer/${ids[0] ?? issuerName}`;
-        resourceSequence.add(
-            (opts) =>
-                new (loadVault().generic.Endpoint)(
-                    `${name}-${issuerName}-chain`,
-                    { path, dataJson: withoutDependencies(dataJson), disableRead: true, disableDelete: true },
-                    opts,
-                ),
+        chain.create(
+            loadVault().generic.Endpoint,
+            `${name}-${issuerName}-chain`,
+            { path, dataJson: withoutDependencies(dataJson), disableRead: true, disableDelete: true },
             // Replace rather than update: the provider records a failed update as done, and a refresh cannot read the
             // chain back, whereas a failed creation is retried.
             { replaceOnChanges: ["dataJson"] },

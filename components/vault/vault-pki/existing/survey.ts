@@ -162,16 +162,9 @@ export async function listForeignAuthorities(survey: Survey, mount: string): Pro
         ({ key_id }) => isHandMade || keys.some(([id]) => id === key_id),
     );
     const unused = keys.filter(([id]) => !issuers.some(({ key_id }) => key_id === id));
-    return [
-        ...describeAll(
-            "issuer",
-            issuers.map(({ issuer_name, issuer_id }) => issuer_name || issuer_id),
-        ),
-        ...describeAll(
-            "key",
-            unused.map(([id, name]) => name || id),
-        ),
-    ];
+    const issuerNames = issuers.map(({ issuer_name, issuer_id }) => issuer_name || issuer_id);
+    const keyNames = unused.map(([id, name]) => name || id);
+    return [...describeAll("issuer", issuerNames), ...describeAll("key", keyNames)];
 }
 
 export async function listForeignAppRoles(survey: Survey, authMount: string): Promise<readonly string[]> {

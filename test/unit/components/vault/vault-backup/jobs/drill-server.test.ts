@@ -48,9 +48,7 @@ describe("the seal's plugin", () => {
 
 test("an image newer than the tested releases gets a warning", () => {
     expect(drillImageWarning(image)).toBeUndefined();
-    expect(drillImageWarning("hashicorp/vault:2.1.0")).toMatch(
-        /^drill\.image: Vault 2\.1\.0 is newer than 2\.0/,
-    );
+    expect(drillImageWarning("hashicorp/vault:2.1.0")).toMatch(/^Vault 2\.1\.0 is newer than 2\.0/);
 });
 
 test("the jobs get the plugin and the namespace", () => {
