@@ -4,7 +4,7 @@
  */
 import { formatDuration } from "../../../provider/shared/duration";
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
-import { saveSnapshot, type SaveEvent } from "../../../provider/vault/snapshot/save";
+import { saveSnapshot } from "../../../provider/vault/snapshot/save";
 import {
     getDrillResult,
     getSavedTime,
@@ -12,10 +12,12 @@ import {
     type StoredSnapshot,
 } from "../../../workloads/vault/snapshot-jobs/catalogue";
 import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
-import { findSnapshotToCheck, verifySnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
-import { createMetricsReporter } from "./metrics";
-import { formatSize, type Reporter } from "../../shared/terminal/report";
+import { findSnapshotToCheck } from "../../../workloads/vault/snapshot-jobs/verify";
+import { printThrough } from "./events";
+import { startMetrics } from "./metrics";
+import { formatSize } from "../../shared/terminal/report";
 import { withWaitIndicator } from "../../shared/terminal/waiting";
+import { verifyWithProgress } from "./restore/restore";
 import { runSnapshotAction, warnThrough, withStore } from "./run";
 import { readVaultLogin, readVaultNamespace, readVaultTarget, toSnapshotLocation } from "./settings";
 import type { BucketFlags, MetricsFlags, PruneFlags, SaveFlags } from "./settings";
@@ -29,8 +31,7 @@ export async function save(flags: SaveFlags): Promise<void> {
         const vault = readVaultTarget(flags, process.env);
         const login = readVaultLogin(flags);
         const namespace = readVaultNamespace(process.env);
-        const reportMetrics = createMetricsReporter(flags, "save");
-        const started = performance.now();
+        const reportMetrics = startMetrics(flags, "save", report);
         return withStore(flags, async (store) => {
             const { key, manifest } = await saveSnapshot({
                 vault,
@@ -40,12 +41,9 @@ export async function save(flags: SaveFlags): Promise<void> {
                 location: toSnapshotLocation(flags),
                 canaryMount: flags.canaryMount,
                 kmsKeyId: flags.kmsKeyId,
-                report: (event) => {
-                    printEvent(report, event);
-                },
+                report: printThrough(report),
             });
-            const durationMs = Math.round(performance.now() - started);
-            await reportMetrics(report, manifest, durationMs);
+            const durationMs = await reportMetrics(manifest);
             return {
                 json: { saved: key, durationMs, manifest },
                 text: `Saved ${key} (${formatSize(manifest.size)}, index ${manifest.index}).\n`,
@@ -78,16 +76,14 @@ export async function list(flags: BucketFlags): Promise<void> {
                 const { id, size, index, lastModified, manifest } = snapshot;
                 const { clusterId, address, host, savedBy } = manifest;
                 const ageSeconds = getAgeMs(snapshot) / 1_000;
+                const origin = { clusterId, address, host, savedBy };
                 return {
                     id,
                     size,
                     index,
                     lastModified,
                     ageSeconds,
-                    clusterId,
-                    address,
-                    host,
-                    savedBy,
+                    ...origin,
                     drill: getDrillResult(snapshot),
                 };
             });
@@ -101,25 +97,12 @@ export async function list(flags: BucketFlags): Promise<void> {
 
 export async function verify(snapshotName: string, flags: MetricsFlags): Promise<void> {
     await runSnapshotAction(flags, async (report) => {
-        const reportMetrics = createMetricsReporter(flags, "verify");
-        const started = performance.now();
+        const reportMetrics = startMetrics(flags, "verify", report);
         return withStore(flags, async (store) => {
-            const snapshot = await findSnapshotToCheck(
-                store,
-                toSnapshotLocation(flags),
-                snapshotName,
-                warnThrough(report),
-            );
-            let bytes = 0;
-            const archive = await verifySnapshot(store, snapshot, (chunk) => {
-                bytes += chunk.length;
-                report.progress(
-                    { event: "reading", bytes, of: snapshot.manifest.size },
-                    `read ${formatSize(bytes)} of ${formatSize(snapshot.manifest.size)}`,
-                );
-            });
-            const durationMs = Math.round(performance.now() - started);
-            await reportMetrics(report, snapshot.manifest, durationMs);
+            const location = toSnapshotLocation(flags);
+            const snapshot = await findSnapshotToCheck(store, location, snapshotName, warnThrough(report));
+            const archive = await verifyWithProgress({ store, snapshot, report: printThrough(report) });
+            await reportMetrics(snapshot.manifest);
             return {
                 json: { verified: snapshot.key, manifest: snapshot.manifest },
                 text: `${snapshot.key} is complete: ${formatSize(archive.size)}, index ${archive.index}, as its manifest says.\n`,
@@ -143,24 +126,4 @@ export async function prune(flags: PruneFlags): Promise<void> {
             };
         }),
     );
-}
-
-function printEvent(report: Reporter, event: SaveEvent): void {
-    switch (event.event) {
-        case "active-node":
-            report.log(event, `The active node is at ${event.address}.`);
-            return;
-        case "canary":
-            report.log(event, `Wrote the canary (a test value) at Raft index ${event.index}.`);
-            return;
-        case "streaming":
-            report.progress(event, `saved ${formatSize(event.bytes)}`);
-            return;
-        case "checked":
-            report.log(event, `The archive is complete: ${formatSize(event.size)}, index ${event.index}.`);
-            return;
-        case "warning":
-            report.log(event, event.text);
-            return;
-    }
 }

@@ -9,50 +9,49 @@ import { createPlainHttpOption } from "../../shared/plain-http-option";
 import type * as Actions from "./actions";
 import type { CopyFlags } from "./copy";
 import { UNKNOWN_EXIT_CODE } from "./restore/unknown";
-import type { BucketFlags, DrillFlags, PruneFlags, RestoreFlags, SaveFlags, MetricsFlags } from "./settings";
+import type {
+    BucketFlags,
+    DrillFlags,
+    MetricsFlags,
+    PruneFlags,
+    RestoreFlags,
+    SaveFlags,
+    SnapshotChoice,
+} from "./settings";
 
-/** Creates an option that can also be set by the environment variable `PORTCULLIS_SNAPSHOT_<variable>`. */
-function envOption(flag: string, variable: string, description: string): Option {
-    return new Option(flag, description).env(`PORTCULLIS_SNAPSHOT_${variable}`);
+/** Creates an option that can also be set by a variable: `--saved-by` by `PORTCULLIS_SNAPSHOT_SAVED_BY`. */
+function envOption(flag: string, description: string): Option {
+    const option = new Option(flag, description);
+    return option.env(`PORTCULLIS_SNAPSHOT_${option.name().toUpperCase().replaceAll("-", "_")}`);
 }
 
 export function addBucketOptions(command: Command, isRequired = true): Command {
     return command
         .option("--json", "print the result as JSON on a terminal too")
         .optionsGroup("S3:")
-        .addOption(envOption("--bucket <name>", "BUCKET", "S3 bucket").makeOptionMandatory(isRequired))
+        .addOption(envOption("--bucket <name>", "S3 bucket").makeOptionMandatory(isRequired))
         .addOption(
-            envOption("--cluster <name>", "CLUSTER", "name of the cluster in the bucket").makeOptionMandatory(
+            envOption("--cluster <name>", "name of the cluster in the bucket").makeOptionMandatory(
                 isRequired,
             ),
         )
-        .addOption(envOption("--prefix <prefix>", "PREFIX", "prefix of all keys, such as vault/").default(""))
-        .addOption(envOption("--region <region>", "REGION", "region of the bucket (default: AWS_REGION)"))
+        .addOption(envOption("--prefix <prefix>", "prefix of all keys, such as vault/").default(""))
+        .addOption(envOption("--region <region>", "region of the bucket (default: AWS_REGION)"))
         .addOption(
-            envOption(
-                "--s3-endpoint <url>",
-                "S3_ENDPOINT",
-                "S3-compatible endpoint (default: AWS_ENDPOINT_URL_S3, or AWS)",
-            ),
+            envOption("--s3-endpoint <url>", "S3-compatible endpoint (default: AWS_ENDPOINT_URL_S3, or AWS)"),
         );
 }
 
 /** Adds the options of the commands that run on a schedule. */
 function addJobOptions(command: Command): Command {
     return addBucketOptions(command).addOption(
-        envOption(
-            "--saved-by <name>",
-            "SAVED_BY",
-            "name of this backup, if it changes machines or shares its folder",
-        ),
+        envOption("--saved-by <name>", "name of this backup, if it changes machines or shares its folder"),
     );
 }
 
 function addMetricsOptions(command: Command): Command {
     const description = "Prometheus Pushgateway to report success to: time, size and duration";
-    return command
-        .optionsGroup("Monitoring:")
-        .addOption(envOption("--push-metrics <url>", "PUSH_METRICS", description));
+    return command.optionsGroup("Monitoring:").addOption(envOption("--push-metrics <url>", description));
 }
 
 export function addVaultOptions(command: Command): Command {
@@ -76,19 +75,29 @@ export function withRestoreExitCodes(command: Command): Command {
     ]);
 }
 
+/** Ends the command unless the arguments name either a file or a snapshot in a bucket. */
+export function chooseSnapshot(
+    command: Command,
+    name: string | undefined,
+    flags: RestoreFlags,
+): SnapshotChoice {
+    const { bucket, cluster, file } = flags;
+    if (name === undefined && file !== undefined) return { file };
+    if (name !== undefined && file === undefined && bucket !== undefined && cluster !== undefined)
+        return { name, bucket, cluster };
+    command.error("error: give either --file <file>, or a snapshot's name with --bucket and --cluster");
+}
+
 function addLoginOptions(command: Command): Command {
     return command
         .optionsGroup("Authentication:")
-        .addOption(envOption("--jwt-role <name>", "JWT_ROLE", "JWT auth role"))
-        .addOption(
-            envOption("--jwt-file <file>", "JWT_FILE", "token for that role, such as a service account's"),
-        )
-        .addOption(envOption("--role-id-file <file>", "ROLE_ID_FILE", "AppRole role ID"))
-        .addOption(envOption("--secret-id-file <file>", "SECRET_ID_FILE", "AppRole secret ID"))
+        .addOption(envOption("--jwt-role <name>", "JWT auth role"))
+        .addOption(envOption("--jwt-file <file>", "token for that role, such as a service account's"))
+        .addOption(envOption("--role-id-file <file>", "AppRole role ID"))
+        .addOption(envOption("--secret-id-file <file>", "AppRole secret ID"))
         .addOption(
             envOption(
                 "--auth-mount <mount>",
-                "AUTH_MOUNT",
                 "mount of the auth method (default: its name, such as jwt or approle)",
             ),
         );
@@ -101,22 +110,17 @@ function saveCommand(): Command {
             "Save a snapshot of Vault to S3. The snapshot is checked during the upload. An incomplete or outdated one never becomes an S3" +
                 " object.",
         )
-        .addOption(
-            envOption("--kms-key-id <key>", "KMS_KEY_ID", "KMS key to encrypt with (default: the bucket's)"),
-        );
+        .addOption(envOption("--kms-key-id <key>", "KMS key to encrypt with (default: the bucket's)"));
     addVaultOptions(command).addOption(
-        envOption("--canary-mount <mount>", "CANARY_MOUNT", "KV v1 mount for a test value (canary)").default(
-            CANARY_MOUNT,
-        ),
+        envOption("--canary-mount <mount>", "KV v1 mount for a test value (canary)").default(CANARY_MOUNT),
     );
     addLoginOptions(command)
-        .addOption(envOption("--kubernetes-role <name>", "KUBERNETES_ROLE", "Kubernetes auth role"))
+        .addOption(envOption("--kubernetes-role <name>", "Kubernetes auth role"))
         .addOption(
-            envOption(
-                "--kubernetes-token-file <file>",
-                "KUBERNETES_TOKEN_FILE",
-                "service account token",
-            ).default("/var/run/secrets/kubernetes.io/serviceaccount/token", "the pod's"),
+            envOption("--kubernetes-token-file <file>", "service account token").default(
+                "/var/run/secrets/kubernetes.io/serviceaccount/token",
+                "the pod's",
+            ),
         );
     addMetricsOptions(command).action(async (flags: SaveFlags) => (await loadActions()).save(flags));
     return withExamples(
@@ -155,7 +159,7 @@ function restoreCommand(): Command {
         .argument("[snapshot]", "name of the snapshot in the bucket, or latest")
         .option("--file <file>", "restore this file, without a bucket");
     addVaultOptions(addBucketOptions(command, false))
-        .addOption(envOption("--token-file <file>", "TOKEN_FILE", "Vault token (default: VAULT_TOKEN)"))
+        .addOption(envOption("--token-file <file>", "Vault token (default: VAULT_TOKEN)"))
         .option(
             "--confirm <cluster>",
             "name of the snapshot's cluster; with --file, of the server's cluster (default: prompt)",
@@ -165,14 +169,10 @@ function restoreCommand(): Command {
             "restore a Shamir-sealed snapshot to a server with other unseal keys, which must then be unsealed with the snapshot's keys",
         )
         .action(async (name: string | undefined, flags: RestoreFlags) => {
-            const { bucket, cluster, file } = flags;
-            if (name === undefined && file !== undefined)
-                return (await loadActions()).restoreFromFile(file, flags);
-            if (name !== undefined && file === undefined && bucket !== undefined && cluster !== undefined)
-                return (await loadActions()).restore(name, { ...flags, bucket, cluster });
-            command.error(
-                "error: give either --file <file>, or a snapshot's name with --bucket and --cluster",
-            );
+            const choice = chooseSnapshot(command, name, flags);
+            const { restore, restoreFromFile } = await loadActions();
+            if ("file" in choice) return restoreFromFile(choice.file, flags);
+            return restore(choice.name, { ...flags, bucket: choice.bucket, cluster: choice.cluster });
         });
     return withExamples(
         withRestoreExitCodes(command),
@@ -194,29 +194,20 @@ function drillCommand(): Command {
         .addOption(
             envOption(
                 "--server <file>",
-                "SERVER",
                 "vault or bao binary of the cluster's version: a path, or a name on PATH",
             ).makeOptionMandatory(),
         )
         .addOption(
             envOption(
                 "--seal-file <file>",
-                "SEAL_FILE",
                 "the cluster's seal block, and its plugin block if it has one",
             ).makeOptionMandatory(),
         )
-        .addOption(
-            envOption(
-                "--seal-plugin <file|url>",
-                "SEAL_PLUGIN",
-                "the seal's plugin, for OpenBao 2.7 and later",
-            ),
-        )
-        .addOption(envOption("--seal-plugin-sha256 <hex>", "SEAL_PLUGIN_SHA256", "SHA-256 of that plugin"))
+        .addOption(envOption("--seal-plugin <file|url>", "the seal's plugin, for OpenBao 2.7 and later"))
+        .addOption(envOption("--seal-plugin-sha256 <hex>", "SHA-256 of that plugin"))
         .addOption(
             envOption(
                 "--work-dir <folder>",
-                "WORK_DIR",
                 "folder for the server's data (default: the system's temporary folder)",
             ),
         )
@@ -244,19 +235,11 @@ function copyCommand(): Command {
                 "there. The first bucket is only read.",
         )
         .optionsGroup("Second bucket:")
-        .addOption(envOption("--to-bucket <name>", "TO_BUCKET", "S3 bucket").makeOptionMandatory())
-        .addOption(envOption("--to-region <region>", "TO_REGION", "its region (default: --region)"))
+        .addOption(envOption("--to-bucket <name>", "S3 bucket").makeOptionMandatory())
+        .addOption(envOption("--to-region <region>", "its region (default: --region)"))
+        .addOption(envOption("--to-kms-key-id <key>", "KMS key to encrypt with (default: the bucket's)"))
         .addOption(
-            envOption(
-                "--to-kms-key-id <key>",
-                "TO_KMS_KEY_ID",
-                "KMS key to encrypt with (default: the bucket's)",
-            ),
-        )
-        .addOption(
-            envOption("--keep-last <count>", "KEEP_LAST", "number of copies to keep")
-                .argParser(parseCount)
-                .default(30),
+            envOption("--keep-last <count>", "number of copies to keep").argParser(parseCount).default(30),
         );
     addMetricsOptions(command).action(async (flags: CopyFlags) => (await loadActions()).copy(flags));
     return withExamples(
@@ -272,7 +255,7 @@ function pruneCommand(): Command {
             "Delete a cluster's complete snapshots, but not the newest ones or the last that passed a drill. Nothing is deleted unless the whole folder could be read.",
         )
         .addOption(
-            envOption("--keep-last <count>", "KEEP_LAST", "number of snapshots to keep")
+            envOption("--keep-last <count>", "number of snapshots to keep")
                 .argParser(parseCount)
                 .default(30)
                 .helpGroup("Options:"),

@@ -3,7 +3,7 @@ import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
 import { copySnapshots } from "../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../workloads/vault/snapshot-jobs/prune";
 import { formatSize } from "../../shared/terminal/report";
-import { createMetricsReporter } from "./metrics";
+import { startMetrics } from "./metrics";
 import { runSnapshotAction, warnThrough, withStore } from "./run";
 import { toSnapshotLocation, type MetricsFlags } from "./settings";
 
@@ -21,14 +21,13 @@ export async function copy(flags: CopyFlags): Promise<void> {
             const problem = "--to-bucket and --bucket name the same bucket.";
             throw invalidSettingError("--to-bucket", problem, "Give the bucket that receives the copies.");
         }
-        const reportMetrics = createMetricsReporter(flags, "copy");
-        const started = performance.now();
+        const reportMetrics = startMetrics(flags, "copy", report);
         const location = toSnapshotLocation(flags);
         const targetFlags = {
             ...flags,
             bucket: toBucket,
-            ...(toRegion !== undefined && { region: toRegion }),
-            ...(toKmsKeyId !== undefined && { kmsKeyId: toKmsKeyId }),
+            region: toRegion ?? flags.region,
+            kmsKeyId: toKmsKeyId,
         };
         return withStore(targetFlags, async (target) => {
             const { copied, newest } = await withStore(flags, (source) =>
@@ -45,8 +44,7 @@ export async function copy(flags: CopyFlags): Promise<void> {
             );
             const { keep, drop, notice } = await pruneSnapshots(target, location, keepLast);
             if (notice !== undefined) warnThrough(report)(notice);
-            const durationMs = Math.round(performance.now() - started);
-            for (const { manifest } of newest) await reportMetrics(report, manifest, durationMs);
+            await reportMetrics(...newest.map(({ manifest }) => manifest));
             return {
                 json: {
                     copied: copied.map(({ id }) => id),

@@ -89,29 +89,31 @@ export async function pushMetrics(
 }
 
 /**
- * Returns a function that pushes a command's metrics, or does nothing without `--push-metrics`. A failed push is only a
- * warning, because the command itself succeeded.
+ * Starts timing a command. Returns a function that pushes its metrics, if there is `--push-metrics`, and returns its
+ * duration. A failed push is only a warning, because the command itself succeeded.
  * @throws PortcullisError `InvalidConfiguration` for an invalid address, before the command does any work
  */
-export function createMetricsReporter(
-    flags: MetricsFlags,
-    command: CommandMetrics["command"],
-): (
-    report: Reporter,
-    manifest: Pick<Manifest, "size" | "savedBy" | "address">,
-    durationMs: number,
-) => Promise<void> {
+export function startMetrics(flags: MetricsFlags, command: CommandMetrics["command"], report: Reporter) {
     const { pushMetrics: gatewayAddress } = flags;
     const { cluster, savedBy: backup } = toSnapshotLocation(flags);
-    if (gatewayAddress === undefined) return () => Promise.resolve();
-    parsePushgatewayUrl(gatewayAddress);
-    return async (report, { size: bytes, savedBy, address }, durationMs) => {
-        const url = buildMetricsUrl(gatewayAddress, command, cluster, backup ?? savedBy ?? address);
-        const at = Date.now() / 1_000;
-        const body = formatMetrics({ command, at, bytes, seconds: durationMs / 1_000 });
-        const pushError = await pushMetrics(url, body);
-        if (pushError === undefined) return;
-        const text = `The ${command} succeeded, but its metrics could not be sent to the Pushgateway at ${url.host} (${pushError}), which still shows the old values.`;
-        report.log({ event: "warning", text }, text);
+    if (gatewayAddress !== undefined) parsePushgatewayUrl(gatewayAddress);
+    const started = performance.now();
+    return async (...manifests: Manifest[]): Promise<number> => {
+        const durationMs = Math.round(performance.now() - started);
+        if (gatewayAddress === undefined) return durationMs;
+        for (const { size: bytes, savedBy, address } of manifests) {
+            const url = buildMetricsUrl(gatewayAddress, command, cluster, backup ?? savedBy ?? address);
+            const body = formatMetrics({
+                command,
+                at: Date.now() / 1_000,
+                bytes,
+                seconds: durationMs / 1_000,
+            });
+            const pushError = await pushMetrics(url, body);
+            if (pushError === undefined) continue;
+            const text = `The ${command} succeeded, but its metrics could not be sent to the Pushgateway at ${url.host} (${pushError}), which still shows the old values.`;
+            report.log({ event: "warning", text }, text);
+        }
+        return durationMs;
     };
 }

@@ -1,6 +1,7 @@
 /** Runs a snapshot command: opens and closes the bucket, prints the result, and sets the exit code. */
 import { openS3 } from "../../../provider/shared/bucket/s3";
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
+import { closeAfter } from "../../../provider/vault/client/calls";
 import { createReporter, type Reporter } from "../../shared/terminal/report";
 import { RestoreUnknown, UNKNOWN_EXIT_CODE } from "./restore/unknown";
 import type { BucketFlags } from "./settings";
@@ -48,10 +49,5 @@ export async function withStore<T>(
     work: (store: ObjectStore) => Promise<T>,
 ): Promise<T> {
     const { bucket, region, kmsKeyId, s3Endpoint: endpoint } = flags;
-    const store = await openS3({ bucket, region, kmsKeyId, endpoint });
-    try {
-        return await work(store);
-    } finally {
-        store.close();
-    }
+    return closeAfter(await openS3({ bucket, region, kmsKeyId, endpoint }), work);
 }

@@ -52,6 +52,10 @@ export interface RestoreFlags extends Omit<BucketFlags, "bucket" | "cluster">, V
     readonly confirm?: string;
 }
 
+export type SnapshotChoice =
+    | { readonly file: string }
+    | { readonly name: string; readonly bucket: string; readonly cluster: string };
+
 export interface LoginFlags {
     readonly jwtRole?: string;
     readonly jwtFile?: string;
@@ -183,15 +187,8 @@ export function readVaultLogin(flags: SaveFlags | DrillFlags): Login {
     if (!isAmbiguous) {
         if (jwtRole !== undefined && jwtFile !== undefined)
             return readTokenLogin("jwt", jwtRole, jwtFile, "--jwt-file");
-        if (kubernetes?.kubernetesRole !== undefined) {
-            const { kubernetesRole, kubernetesTokenFile } = kubernetes;
-            return readTokenLogin(
-                "kubernetes",
-                kubernetesRole,
-                kubernetesTokenFile,
-                "--kubernetes-token-file",
-            );
-        }
+        const { kubernetesRole: role, kubernetesTokenFile: file = "" } = kubernetes ?? {};
+        if (role !== undefined) return readTokenLogin("kubernetes", role, file, "--kubernetes-token-file");
         if (roleIdFile !== undefined && secretIdFile !== undefined) {
             return {
                 by: "approle",

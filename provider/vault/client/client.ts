@@ -20,17 +20,13 @@ export interface VaultTarget extends VaultAddress {
     readonly caCertificatePem?: string | undefined;
 }
 
-export interface CallOptions {
+export interface CallOptions extends RetryOptions {
     readonly token?: string | undefined;
     readonly body?: object;
     /** Values in the body to redact from errors. `body.token` is always redacted. */
     readonly secrets?: readonly string[];
     /** HTTP statuses besides 2xx that count as success. */
     readonly acceptStatuses?: readonly number[];
-    /** Whether the call must not be executed twice, which limits retries and lengthens the timeout. */
-    readonly atMostOnce?: boolean;
-    /** Extra HTTP statuses to retry. */
-    readonly retryStatuses?: readonly number[];
     /** How long to keep retrying the call. Default: the client's retry window. */
     readonly retryWindowMs?: number;
     /** Whether to use a separate connection, which a load balancer may route to another node. */
@@ -156,10 +152,6 @@ export function createClientWithConnections(
     const createClient = (defaultWindowMs: number): VaultServer => ({
         async call(method, path, schema, options = {}) {
             const callName = `${method} ${path}`;
-            const retryOptions: RetryOptions = {
-                atMostOnce: options.atMostOnce ?? false,
-                retryStatuses: options.retryStatuses ?? [],
-            };
             const deadline = now() + (options.retryWindowMs ?? defaultWindowMs);
             for (let attempt = 1; ; attempt += 1) {
                 const connection = await connections.connect(options);
@@ -169,7 +161,7 @@ export function createClientWithConnections(
                 // `outcome` must be a response, because there is no failure.
                 if (failure === undefined) return parseResponse(callName, outcome as HttpResponse, schema);
                 const delayMs = getRetryDelayMs(attempt);
-                if (canRetry(failure, retryOptions) && now() + delayMs <= deadline) await sleep(delayMs);
+                if (canRetry(failure, options) && now() + delayMs <= deadline) await sleep(delayMs);
                 else throw toCallError(callName, connection.target, failure);
             }
         },

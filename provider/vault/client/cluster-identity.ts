@@ -3,6 +3,7 @@ import { PortcullisError } from "../../shared/errors";
 import { isKnown } from "../../engine/inputs";
 import type { Context, PlannedInputs } from "../../engine/resource";
 import { locatePage } from "../../shared/manual";
+import { closeAfter } from "./calls";
 import type { VaultClientOptions, VaultTarget } from "./client";
 import { readSealStatus, type SealStatus } from "./node-status";
 import type { VaultAccess } from "./connect";
@@ -28,13 +29,10 @@ export async function probeCluster(
     try {
         const access = getAccess();
         if (access.identity === undefined && !isDeployment) return undefined;
-        const server = access.open(target, PROBE_OPTIONS);
-        try {
+        return await closeAfter(access.open(target, PROBE_OPTIONS), async (server) => {
             const status = await readSealStatus(server);
             return status.initialized ? status : ((await findInitialisedStatus(server, nodeCount)) ?? status);
-        } finally {
-            server.close();
-        }
+        });
     } catch (error) {
         // Any later step that needs the cluster fails for the same reason, and reports the error.
         if (error instanceof PortcullisError) return undefined;

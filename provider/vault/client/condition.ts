@@ -1,6 +1,7 @@
 /** Derives a Vault cluster's condition from what a node reports. */
 import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { locatePage } from "../../shared/manual";
+import { pollUntil } from "./calls";
 import { reportsInvalidCertificate, VaultRefusal, VaultUnreachable } from "./errors";
 import type { CallOptions, VaultServer } from "./client";
 import { readLeader } from "./node-status";
@@ -126,17 +127,9 @@ const APPLY_TIMEOUT_MS = 8_000;
  * Waits for the node to apply a Raft entry after `startIndex`. Returns false on timeout. If the node does not report
  * its index, returns true immediately.
  */
-export async function waitForReplication(
-    server: VaultServer,
-    startIndex: number | undefined,
-): Promise<boolean> {
-    const deadline = Date.now() + APPLY_TIMEOUT_MS;
-    for (;;) {
-        const index = await readAppliedIndex(server);
-        if (index === undefined || startIndex === undefined || index > startIndex) return true;
-        if (Date.now() > deadline) return false;
-        await new Promise((resolve) => setTimeout(resolve, 250));
-    }
+export function waitForReplication(server: VaultServer, startIndex: number | undefined): Promise<boolean> {
+    const hasAdvanced = async () => ((await readAppliedIndex(server)) ?? Infinity) > (startIndex ?? 0);
+    return pollUntil(hasAdvanced, APPLY_TIMEOUT_MS);
 }
 
 /** Checks whether a login failed because no node could process it, rather than because it was rejected. */

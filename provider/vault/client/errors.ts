@@ -38,7 +38,7 @@ export class VaultRefusal extends VaultCallError {
         super({
             code: "ServiceError",
             call,
-            problem: `The Vault server refused ${call}: HTTP ${status}${formatMessages(serverMessages)}.`,
+            problem: `The Vault server refused ${call}: HTTP ${status}${serverMessages.length === 0 ? "" : ` (${serverMessages.join("; ")})`}.`,
             remedy: reportsInvalidCertificate(serverMessages)
                 ? INVALID_CERTIFICATE_REMEDY
                 : getStatusRemedy(status),
@@ -92,10 +92,6 @@ export class VaultUnusableAnswer extends VaultCallError {
     }
 }
 
-function formatMessages(serverMessages: readonly string[]): string {
-    return serverMessages.length === 0 ? "" : ` (${serverMessages.join("; ")})`;
-}
-
 function getStatusRemedy(status: number): string {
     switch (status) {
         case 301:
@@ -120,40 +116,27 @@ function getStatusRemedy(status: number): string {
 }
 
 function describeReason(reason: ClientReason, host: string): string {
-    switch (reason) {
-        case "reset":
-            return `the connection to ${host} was lost`;
-        case "timeout":
-            return `${host} did not answer in time`;
-        case "refused":
-            return `${host} refused the connection`;
-        case "unknownHost":
-            return `unknown host ${host}`;
-        case "untrustedServer":
-            return `the TLS certificate of ${host} could not be verified`;
-        case "clientCertificateRefused":
-            return `${host} did not accept the client certificate`;
-        case "other":
-            return `the connection to ${host} failed`;
-    }
+    const descriptions: Record<ClientReason, string> = {
+        reset: `the connection to ${host} was lost`,
+        timeout: `${host} did not answer in time`,
+        refused: `${host} refused the connection`,
+        unknownHost: `unknown host ${host}`,
+        untrustedServer: `the TLS certificate of ${host} could not be verified`,
+        clientCertificateRefused: `${host} did not accept the client certificate`,
+        other: `the connection to ${host} failed`,
+    };
+    return descriptions[reason];
 }
 
 function getUnreachableRemedy(reason: ClientReason): string {
-    switch (reason) {
-        case "untrustedServer":
-            return (
-                chooseWording(
-                    `Set ${quoteArgument("caCertificatePem")} to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from ${quoteArgument("address")}, set ${quoteArgument("serverName")} to the certificate's name.`,
-                    `Check that ${quoteArgument("address")} or ${quoteArgument("serverName")} leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.`,
-                ) + " Verification cannot be disabled."
-            );
-        case "clientCertificateRefused":
-            return "Check the files in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY.";
-        case "unknownHost":
-        case "reset":
-        case "timeout":
-        case "refused":
-        case "other":
-            return `Check ${quoteArgument("address")}, and that this machine can reach the private network: a tunnel or peering may be down. Then run again.`;
-    }
+    if (reason === "clientCertificateRefused")
+        return "Check the files in VAULT_CLIENT_CERT and VAULT_CLIENT_KEY.";
+    if (reason === "untrustedServer")
+        return (
+            chooseWording(
+                `Set ${quoteArgument("caCertificatePem")} to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from ${quoteArgument("address")}, set ${quoteArgument("serverName")} to the certificate's name.`,
+                `Check that ${quoteArgument("address")} or ${quoteArgument("serverName")} leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.`,
+            ) + " Verification cannot be disabled."
+        );
+    return `Check ${quoteArgument("address")}, and that this machine can reach the private network: a tunnel or peering may be down. Then run again.`;
 }

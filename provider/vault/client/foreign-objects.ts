@@ -7,7 +7,7 @@ import { hasProperties, listUndeclaredRoles, NODE_ROLE, read, readRole } from ".
 import type { VaultInitializationInputs } from "../initialization/inputs";
 import { ADMINISTRATOR_POLICY, NODE_POLICY, POLICIES, RECORD_MOUNT } from "../initialization/policies";
 import { RECORD_DESCRIPTION } from "../initialization/record";
-import type { Session } from "./session";
+import type { Session } from "./calls";
 
 const roleSchema = z.object({ token_policies: z.array(z.string()).catch([]) });
 const mountSchema = z.object({ type: z.string(), description: z.string() }).optional();

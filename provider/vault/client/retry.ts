@@ -16,10 +16,10 @@ export type FailedAttempt =
       };
 
 export interface RetryOptions {
-    /** Whether the call must not be executed twice, like `sys/init`. */
-    readonly atMostOnce: boolean;
+    /** Whether the call must not be executed twice, like `sys/init`. It also gets a longer timeout. */
+    readonly atMostOnce?: boolean;
     /** Extra statuses to retry, such as 403 for a new token that has not been replicated to the node yet. */
-    readonly retryStatuses: readonly number[];
+    readonly retryStatuses?: readonly number[];
 }
 
 /** Redirect from a standby (307), replication states (412, 472, 473) and rate limit (429). 5xx is handled below. */
@@ -32,7 +32,7 @@ export function canRetry(failure: FailedAttempt, { atMostOnce, retryStatuses }: 
     }
     const { status, serverMessages } = failure;
     if (reportsInvalidCertificate(serverMessages)) return false;
-    if (retryStatuses.includes(status)) return true;
+    if (retryStatuses?.includes(status) === true) return true;
     // A 5xx does not reveal whether the server executed the call, so retry only calls that are safe to repeat.
     if (status >= 500) return !atMostOnce;
     return TRANSIENT_STATUSES.includes(status);

@@ -2,17 +2,14 @@
 import { randomBytes } from "node:crypto";
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
+import { authSchema, get, pollUntil, post, remove, type Session } from "./calls";
+import { invalidSettingError } from "../snapshot/errors";
 import { anySchema, type ClientIdentity, type VaultServer } from "./client";
 import { matchAdministrator, getRoleName, type Administrator } from "../initialization/administrators";
+import type { VaultAccess } from "./connect";
 import { reportsInvalidCertificate, VaultRefusal } from "./errors";
 import { findMissingPermissions, REQUIRED_PERMISSIONS, RECORD_MOUNT } from "../initialization/policies";
 import { quoteArgument } from "../../shared/text/naming";
-
-/** A Vault client, with an administrator's token or the root token. */
-export interface Session {
-    readonly server: VaultServer;
-    readonly token: string;
-}
 
 /** How long a write may take to reach the other nodes. */
 export const REPLICATION_TIMEOUT_MS = 20_000;
@@ -27,12 +24,11 @@ export function requireCurrentAdministrator(
     now: Date,
 ): Administrator {
     const configurationError = (problem: string, remedy: string): PortcullisError =>
-        new PortcullisError({
-            code: "InvalidConfiguration",
-            property: "VAULT_CLIENT_CERT",
-            problem: `${problem} Nothing was changed: the root token is only revoked after an administrator has signed in.`,
+        invalidSettingError(
+            "VAULT_CLIENT_CERT",
+            `${problem} Nothing was changed: the root token is only revoked after an administrator has signed in.`,
             remedy,
-        });
+        );
     if (identity === undefined) {
         throw configurationError(
             "Missing administrator certificate.",
@@ -47,7 +43,15 @@ export function requireCurrentAdministrator(
     );
 }
 
-const loginSchema = z.object({ auth: z.object({ client_token: z.string() }) });
+/** Returns the declared administrator that the configured client certificate matches, if any. */
+export function findCurrentAdmin(
+    { administrators }: { readonly administrators: readonly Administrator[] },
+    { identity }: VaultAccess,
+    now: Date,
+): Administrator | undefined {
+    const match = identity && matchAdministrator(administrators, identity.certificatePem, now);
+    return match === undefined || "refusal" in match ? undefined : match;
+}
 
 /**
  * Signs in with the client certificate, trying each role in order. An undefined role lets the server choose.
@@ -61,7 +65,7 @@ export async function signIn(
     let firstRejection: unknown;
     for (const role of roles) {
         try {
-            const { data } = await server.call("POST", "auth/cert/login", loginSchema, {
+            const { data } = await server.call("POST", "auth/cert/login", authSchema, {
                 body: role === undefined ? {} : { name: role },
                 ...(retryWindowMs > 0 ? { retryStatuses: [400, 403, 404], retryWindowMs } : {}),
             });
@@ -112,23 +116,14 @@ export async function verifyPermissions({ server, token }: Session): Promise<voi
 
 const probeSchema = z.object({ data: z.object({ nonce: z.string() }).optional() });
 
-async function verifyReadWrite({ server, token }: Session): Promise<void> {
-    const nonce = randomBytes(16).toString("hex");
-    const path = `${RECORD_MOUNT}/probe`;
-    await server.call("POST", path, anySchema, {
-        token,
-        body: { nonce },
-        retryStatuses: [404],
-        retryWindowMs: REPLICATION_TIMEOUT_MS,
-    });
-    const deadline = Date.now() + REPLICATION_TIMEOUT_MS;
-    for (;;) {
-        const { data } = await server.call("GET", path, probeSchema, { token, acceptStatuses: [404] });
-        if (data.data?.nonce === nonce) break;
-        if (Date.now() > deadline) throw verificationError("cannot read back what was written");
-        await new Promise((resolve) => setTimeout(resolve, 250));
-    }
-    await server.call("DELETE", path, anySchema, { token });
+async function verifyReadWrite(session: Session): Promise<void> {
+    const [path, nonce] = [`${RECORD_MOUNT}/probe`, randomBytes(16).toString("hex")];
+    await post(session, path, { nonce }, { retryStatuses: [404], retryWindowMs: REPLICATION_TIMEOUT_MS });
+    const isReadable = async () =>
+        (await get(session, path, probeSchema, { acceptStatuses: [404] })).data?.nonce === nonce;
+    if (!(await pollUntil(isReadable, REPLICATION_TIMEOUT_MS)))
+        throw verificationError("cannot read back what was written");
+    await remove(session, path);
 }
 
 function verificationError(problem: string): PortcullisError {

@@ -1,7 +1,7 @@
 /** Refuses a Vault address to which a command must not send credentials. */
-import { PortcullisError } from "../../shared/errors";
 import { isLoopback } from "../../shared/https/no-proxy";
 import { findProxy } from "../../shared/https/proxy";
+import { invalidSettingError } from "../snapshot/errors";
 import { classifyTransport, PLAIN_HTTP_RISK, PLAIN_HTTP_VARIABLE } from "./plain-http";
 
 export interface VaultAddress {
@@ -21,18 +21,17 @@ export function classifyRoute(address: string): ReturnType<typeof classifyTransp
 /** @throws PortcullisError `InvalidConfiguration` unless the address has TLS, is local, or plain HTTP is allowed */
 export function assertUsableAddress({ address, allowPlainHttp }: VaultAddress): void {
     const route = classifyRoute(address);
-    const setting = { code: "InvalidConfiguration", property: "VAULT_ADDR" } as const;
     if (route === undefined) {
-        throw new PortcullisError({
-            ...setting,
-            problem: "Vault's address is not a URL that begins with https:// or http://.",
-            remedy: 'Write it like "https://vault.example.org:8200".',
-        });
+        throw invalidSettingError(
+            "VAULT_ADDR",
+            "Vault's address is not a URL that begins with https:// or http://.",
+            'Write it like "https://vault.example.org:8200".',
+        );
     }
     if (route !== "exposed" || allowPlainHttp === true) return;
-    throw new PortcullisError({
-        ...setting,
-        problem: `Requests to ${new URL(address).origin} would leave this machine without TLS. ${PLAIN_HTTP_RISK}`,
-        remedy: `Use Vault's https:// address, or a tunnel on 127.0.0.1, such as \`kubectl port-forward\`. If you trust the network, add --allow-plain-http, or set ${PLAIN_HTTP_VARIABLE}=true.`,
-    });
+    throw invalidSettingError(
+        "VAULT_ADDR",
+        `Requests to ${new URL(address).origin} would leave this machine without TLS. ${PLAIN_HTTP_RISK}`,
+        `Use Vault's https:// address, or a tunnel on 127.0.0.1, such as \`kubectl port-forward\`. If you trust the network, add --allow-plain-http, or set ${PLAIN_HTTP_VARIABLE}=true.`,
+    );
 }

@@ -245,16 +245,15 @@ function warnAboutRenames(state: VaultInitializationState, inputs: Planned): rea
     if (!isKnown<readonly Administrator[]>(administrators)) return [];
     const hide = (name: string): string =>
         isSecretInput("administrators", inputs, state) ? "[secret]" : name;
+    const getPem = ({ certificatePem, authorityPem }: Administrator) => certificatePem ?? authorityPem;
     const added = findRemoved(administrators, state.administrators);
-    return findRemoved(state.administrators, administrators).flatMap(
-        ({ name, certificatePem, authorityPem }) =>
-            added
-                .filter(
-                    (next) => next.certificatePem === certificatePem && next.authorityPem === authorityPem,
-                )
-                .map(
-                    (next) =>
-                        `The administrator "${hide(name)}" is renamed to "${hide(next.name)}". Portcullis cannot check whether a client, such as a Vault provider, still names the role ${getRoleName({ name: hide(name) })}.`,
-                ),
-    );
+    return findRemoved(state.administrators, administrators).flatMap((last) => {
+        const name = hide(last.name);
+        return added
+            .filter((next) => getPem(next) === getPem(last))
+            .map(
+                (next) =>
+                    `The administrator "${name}" is renamed to "${hide(next.name)}". Portcullis cannot check whether a client, such as a Vault provider, still names the role ${getRoleName({ name })}.`,
+            );
+    });
 }

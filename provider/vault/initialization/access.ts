@@ -82,11 +82,9 @@ function parseAdministrators(state: LooseState | undefined) {
     return { administrators, isComplete: items.length > 0 && administrators.length === items.length };
 }
 
-function listEntries(
-    { name, certificatePem, authorityPem, commonNames = [] }: Administrator,
-    authorities: readonly ParsedCertificate[],
-): readonly Entry[] {
-    const certificate = parseCertificate(certificatePem ?? authorityPem ?? "");
+function listEntries(admin: Administrator, authorities: readonly ParsedCertificate[]): readonly Entry[] {
+    const { name, certificatePem, commonNames = [] } = admin;
+    const certificate = parseCredential(admin);
     const groups = name.endsWith(NEXT_SUFFIX) ? [name, name.slice(0, -NEXT_SUFFIX.length)] : [name];
     const shared = { groups, ...formatValidity(certificate) };
     if (certificatePem === undefined)

@@ -115,7 +115,7 @@ export function matchAdministrator(
     if (ownFault !== undefined) return { refusal: toClause(ownFault.problem) };
     let refusal: string | undefined;
     for (const administrator of administrators.filter((admin) => isNamedBy(admin, leaf))) {
-        const trusted = parseCertificate(administrator.certificatePem ?? administrator.authorityPem ?? "");
+        const trusted = parseCredential(administrator);
         const verdict = validateChain(leaf, { presented, trusted: [trusted] }, VAULT_SIGN_IN, now);
         if (verdict === undefined) continue;
         const [fault] = verdict.problems;
@@ -132,13 +132,9 @@ export function matchAdministrator(
  * Returns why nobody can sign in with the administrator's certificate or CA, or undefined if someone can.
  * @param now if omitted, dates are not checked
  */
-export function findSignInProblem(
-    { certificatePem, authorityPem }: Administrator,
-    now?: Date,
-): string | undefined {
-    const certificate = parseCertificate(certificatePem ?? authorityPem ?? "");
-    const options = { now, hasLeaf: certificatePem !== undefined, isAnchored: true };
-    const [fault] = validatePath([certificate], VAULT_SIGN_IN, options).problems;
+export function findSignInProblem(administrator: Administrator, now?: Date): string | undefined {
+    const options = { now, hasLeaf: administrator.certificatePem !== undefined, isAnchored: true };
+    const [fault] = validatePath([parseCredential(administrator)], VAULT_SIGN_IN, options).problems;
     return fault && toClause(fault.problem);
 }
 

@@ -72,12 +72,8 @@ export function resolveAutopilot(nodeCount: ClusterSize, settings: AutopilotChoi
 export function validateThreshold(threshold: string): readonly CheckFailure[] {
     const property = "deadServerLastContactThreshold";
     const durationMs = tryParseDuration(threshold);
-    const fail = (problem: string): readonly CheckFailure[] => [
-        {
-            property,
-            reason: `${problem} Use 2m to 15m, or leave it out for the default, ${DEFAULT_THRESHOLD}.`,
-        },
-    ];
+    const remedy = `Use 2m to 15m, or leave it out for the default, ${DEFAULT_THRESHOLD}.`;
+    const fail = (problem: string): readonly CheckFailure[] => [{ property, reason: `${problem} ${remedy}` }];
     if (durationMs === undefined) return fail(`Invalid duration: use ${DURATION_FORMAT}.`);
     if (durationMs < UNSAFE_THRESHOLD_MS) {
         return fail(

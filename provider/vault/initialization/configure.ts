@@ -4,13 +4,13 @@
  */
 import { z } from "zod";
 import { parseDuration } from "../../shared/duration";
+import { get, listKeys, post, remove, type Session } from "../client/calls";
 import { buildAdministratorRole, ROLE_PREFIX, getRoleName, type Administrator } from "./administrators";
 import { resolveAutopilot, type AutopilotConfiguration } from "./autopilot";
 import { anySchema } from "../client/client";
 import type { VaultInitializationInputs } from "./inputs";
 import { ADMINISTRATOR_POLICY, NODE_POLICY, POLICIES, TOKEN_SECONDS } from "./policies";
-import { isPathInUseError, readRecord } from "./record";
-import type { Session } from "../client/session";
+import { mountUnlessInUse, readRecord } from "./record";
 import { revokeRoleTokens } from "./role-tokens";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -35,15 +35,11 @@ export async function configureCluster(session: Session, inputs: VaultInitializa
     for (const name of Object.keys(POLICIES)) await writePolicy(session, name);
     for (const administrator of inputs.administrators) await writeAdministrator(session, administrator);
     if (inputs.node !== undefined) await writeRole(session, NODE_ROLE, buildNodeRole(inputs.node));
-    await write(session, AUTOPILOT_PATH, buildAutopilotBody(getAutopilotConfiguration(inputs)));
+    await post(session, AUTOPILOT_PATH, buildAutopilotBody(getAutopilotConfiguration(inputs)));
 }
 
 export async function writeAdministrator(session: Session, administrator: Administrator): Promise<void> {
     await writeRole(session, getRoleName(administrator), buildAdministratorRole(administrator));
-}
-
-export async function removeAdministrator(session: Session, administrator: Administrator): Promise<void> {
-    await removeRole(session, getRoleName(administrator));
 }
 
 /**
@@ -63,13 +59,13 @@ export async function listUndeclaredRoles(
     session: Session,
     administrators: readonly Administrator[],
 ): Promise<readonly string[]> {
-    const { keys } = rolesSchema.parse((await read(session, "auth/cert/certs?list=true")) ?? {});
+    const keys = await listKeys(session.server, "auth/cert/certs", session.token);
     const declared = administrators.map(getRoleName);
     return keys.filter((name) => name.startsWith(ROLE_PREFIX) && !declared.includes(name));
 }
 
-export async function removeRole({ server, token }: Session, name: string): Promise<void> {
-    await server.call("DELETE", `auth/cert/certs/${name}`, anySchema, { token, acceptStatuses: [404] });
+export async function removeRole(session: Session, name: string): Promise<void> {
+    await remove(session, `auth/cert/certs/${name}`, { acceptStatuses: [404] });
 }
 
 /** The name under which `detectDrift` reports administrator roles that the program does not declare. */
@@ -109,10 +105,7 @@ export async function detectDrift(
 }
 
 /** Builds the nodes' `cert` role. Reading the role from the server returns the same properties. */
-export function buildNodeRole(node: {
-    readonly authorityPem: string;
-    readonly dnsNames: readonly string[];
-}): JsonObject {
+export function buildNodeRole(node: NonNullable<VaultInitializationInputs["node"]>): JsonObject {
     return {
         certificate: node.authorityPem,
         allowed_dns_sans: [...node.dnsNames],
@@ -163,44 +156,29 @@ function normalise(value: unknown): unknown {
 }
 
 const AUTOPILOT_PATH = "sys/storage/raft/autopilot/configuration";
-const rolesSchema = z.object({ keys: z.array(z.string()).default([]) });
 const dataSchema = z.object({ data: z.record(z.string(), z.unknown()).nullish() });
 
-export async function read({ server, token }: Session, path: string): Promise<JsonObject | undefined> {
-    const { status, data } = await server.call("GET", path, dataSchema.or(anySchema), {
-        token,
-        acceptStatuses: [404],
-    });
-    const parsed = dataSchema.safeParse(data);
-    return status === 404 || !parsed.success ? undefined : (parsed.data.data ?? undefined);
-}
-
-async function write({ server, token }: Session, path: string, body: object): Promise<void> {
-    await server.call("POST", path, anySchema, { token, body });
+export async function read(session: Session, path: string): Promise<JsonObject | undefined> {
+    const response = await get(session, path, anySchema, { acceptStatuses: [404] });
+    return dataSchema.safeParse(response).data?.data ?? undefined;
 }
 
 async function writePolicy(session: Session, name: string): Promise<void> {
-    await write(session, `sys/policies/acl/${name}`, { policy: POLICIES[name] });
+    await post(session, `sys/policies/acl/${name}`, { policy: POLICIES[name] });
 }
 
 export function readRole(session: Session, name: string): Promise<JsonObject | undefined> {
     return read(session, `auth/cert/certs/${name}`);
 }
 
-export async function writeRole({ server, token }: Session, name: string, body: object): Promise<void> {
+export async function writeRole(session: Session, name: string, body: object): Promise<void> {
     // Retry a 404, because a newly enabled `cert` auth method takes a moment to reach every node.
-    await server.call("POST", `auth/cert/certs/${name}`, anySchema, { token, body, retryStatuses: [404] });
+    await post(session, `auth/cert/certs/${name}`, body, { retryStatuses: [404] });
 }
 
 async function ensureCertAuthMethod(session: Session): Promise<void> {
-    try {
-        await write(session, "sys/auth/cert", {
-            type: "cert",
-            description: "pulumi-portcullis: administrators and nodes",
-        });
-    } catch (error) {
-        if (!isPathInUseError(error)) throw error;
-    }
+    const description = "pulumi-portcullis: administrators and nodes";
+    await mountUnlessInUse(session, "sys/auth/cert", { type: "cert", description });
 }
 
 async function findMissingAuditDevices(
@@ -214,5 +192,5 @@ async function findMissingAuditDevices(
 
 export async function writeAuditDevices(session: Session, inputs: VaultInitializationInputs): Promise<void> {
     for (const { path, type, options } of await findMissingAuditDevices(session, inputs))
-        await write(session, `sys/audit/${path}`, { type, options });
+        await post(session, `sys/audit/${path}`, { type, options });
 }

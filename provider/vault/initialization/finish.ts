@@ -4,6 +4,7 @@
  */
 import { PortcullisError } from "../../shared/errors";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
+import type { Session } from "../client/calls";
 import {
     findAdministratorsToRemove,
     administratorLockoutError,
@@ -19,7 +20,6 @@ import {
     configureCluster,
     enableAdministratorLogin,
     NODE_ROLE,
-    removeAdministrator,
     removeRole,
     removeUndeclaredAdministrators,
     UNDECLARED_ADMINISTRATORS,
@@ -33,7 +33,7 @@ import { assertNamesFree, assertNewRolesFree, listRoleNames } from "../client/fo
 import { assertRolesKept, readDriftedRoles, revokeFormerAccess } from "./former-administrators";
 import { sharesUndeliveredError, lockedOutError } from "./init-call";
 import type { VaultInitializationInputs } from "./inputs";
-import type { VaultInitializationState } from "./state";
+import type { UnfinishedInitialization, VaultInitializationState } from "./state";
 import {
     pickShareDelivery,
     digestConfiguration,
@@ -57,15 +57,12 @@ import {
     REPLICATION_TIMEOUT_MS,
     signIn,
     signOut,
-    type Session,
 } from "../client/session";
 import { revokeRoleTokens } from "./role-tokens";
 
 /** The results of the `sys/init` call, made by this run or stored by an earlier one. */
-export interface InitProgress extends ShareDelivery {
-    readonly rootToken?: string | undefined;
-    /** Whether recovery shares were lost. `cause` then holds the error. */
-    readonly lost?: boolean | undefined;
+export interface InitProgress extends ShareDelivery, UnfinishedInitialization {
+    /** Why recovery shares were lost. */
     readonly cause?: unknown;
     /** Whether this run called `sys/init`, so that the root token may not have reached every node yet. */
     readonly isJustInitialised?: boolean | undefined;
@@ -74,8 +71,6 @@ export interface InitProgress extends ShareDelivery {
     /** The `owner` input of the previous run, which may differ from the current one. */
     readonly owner?: string | undefined;
     readonly clusterId?: string | undefined;
-    /** The random id of the `sys/init` attempt, which tags the Secrets Manager secrets that hold its shares. */
-    readonly attempt?: string | undefined;
 }
 
 export interface FinishOptions {
@@ -188,15 +183,11 @@ async function revokeRecoveryToken(
 /** Opens a session with the root token from `sys/init` if that still works, otherwise with the recovery token. */
 async function openAvailableRootSession(options: FinishOptions): Promise<RootSession | undefined> {
     const { server, progress, recoveryToken } = options;
-    if (progress?.rootToken !== undefined) {
-        const session = await openRootSession(
-            server,
-            progress.rootToken,
-            progress.isJustInitialised ? REPLICATION_TIMEOUT_MS : 0,
-        );
-        if (session !== undefined) return session;
-    }
-    return openRecoverySession(server, recoveryToken);
+    const { rootToken, isJustInitialised } = progress ?? {};
+    const retryWindowMs = isJustInitialised ? REPLICATION_TIMEOUT_MS : 0;
+    const session =
+        rootToken === undefined ? undefined : await openRootSession(server, rootToken, retryWindowMs);
+    return session ?? openRecoverySession(server, recoveryToken);
 }
 
 async function signInAdministrator(
@@ -253,11 +244,10 @@ function loginRejectedError({ name }: Administrator, cause: unknown): Portcullis
     });
 }
 
-export interface UpdateOptions {
+export interface UpdateOptions extends Pick<FinishOptions, "inputs" | "warn"> {
     /** The session of a current or previous administrator. */
     readonly session: Session;
     readonly last: VaultInitializationInputs & Pick<VaultInitializationState, "drifted">;
-    readonly inputs: VaultInitializationInputs;
     /** The declared administrator that the configured client certificate matches, if any. */
     readonly currentAdmin: Administrator | undefined;
     /** Whether `allowLockout` confirms that all administrators are replaced by ones who have not signed in yet. */
@@ -265,7 +255,6 @@ export interface UpdateOptions {
     readonly now: Date;
     /** A root token generated from the recovery shares. An update does not need it, and revokes it. */
     readonly recoveryToken?: string | undefined;
-    readonly warn?: ((text: string) => void) | undefined;
 }
 
 /**
@@ -294,8 +283,7 @@ export async function updateCluster(options: UpdateOptions): Promise<void> {
     const driftedRoles = await readDriftedRoles(session, inputs);
     await configureCluster(session, inputs);
     if (currentAdmin !== undefined) await verifyLoginOrRollBack(options, currentAdmin);
-    for (const admin of removed) await removeAdministrator(session, admin);
-    for (const name of leftovers) await removeRole(session, name);
+    for (const name of [...removed.map(getRoleName), ...leftovers]) await removeRole(session, name);
     await revokeRoleTokens(session, [
         ...leftovers,
         ...findChangedOrRemoved(previous, declared).map(getRoleName),

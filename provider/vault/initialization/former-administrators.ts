@@ -1,6 +1,7 @@
 /** Revokes former administrators' access when a Vault cluster is recovered or adopted, but not by accident. */
 import { isSecretInput } from "../../engine/secret-inputs";
 import { reviewAccess } from "../../shared/access/review";
+import type { Session } from "../client/calls";
 import { findLostValues } from "../client/lost-values";
 import { getRoleName, buildAdministratorRole, findChangedOrRemoved, findRemoved } from "./administrators";
 import {
@@ -8,13 +9,11 @@ import {
     hasProperties,
     NODE_ROLE,
     readRole,
-    removeAdministrator,
     removeRole,
     removeUndeclaredAdministrators,
 } from "./configure";
 import type { VaultInitializationInputs } from "./inputs";
 import { NODE_POLICY } from "./policies";
-import type { Session } from "../client/session";
 import { revokeRoleTokens } from "./role-tokens";
 
 /** Roles of the auth method `cert` by name, as the server returned them. */
@@ -62,7 +61,7 @@ export async function revokeFormerAccess(
     const previous = lastInputs?.administrators ?? [];
     const changedOrRemoved = findChangedOrRemoved(previous, inputs.administrators);
     for (const admin of findRemoved(previous, inputs.administrators))
-        await removeAdministrator(session, admin);
+        await removeRole(session, getRoleName(admin));
     await revokeRoleTokens(session, [...changedOrRemoved.map(getRoleName), ...driftedRoles.keys()]);
     // Remove undeclared administrators, unless the cluster is adopted (it existed before this program managed it).
     if (!inputs.adopt) await removeUndeclaredAdministrators(session, inputs);

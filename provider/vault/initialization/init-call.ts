@@ -119,14 +119,9 @@ async function hasBecomeInitialised(server: VaultServer): Promise<boolean> {
 }
 
 /**
- * Checks that no node reports being initialised. Queries once per node, each time on a new connection, because a load
- * balancer may route to a node that has not yet joined an existing cluster.
+ * Returns the first status of a node that is initialised. Queries once per node, each time on a new connection, because
+ * a load balancer may route to a node that has not yet joined an existing cluster.
  */
-export async function isUninitialised(server: VaultServer, nodeCount: number): Promise<boolean> {
-    return (await findInitialisedStatus(server, nodeCount)) === undefined;
-}
-
-/** Reads the seal status up to `nodeCount` times on new connections, and returns the first initialised status. */
 export async function findInitialisedStatus(
     server: VaultServer,
     nodeCount: number,

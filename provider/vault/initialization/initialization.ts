@@ -4,8 +4,9 @@ import { PortcullisError } from "../../shared/errors";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
+import { closeAfter, type Session } from "../client/calls";
 import { isHandoverConfirmed, rememberAdministrator, reviewFirstAccess, verifyAccess } from "./access-review";
-import { matchAdministrator, buildExpiryWarning, type Administrator } from "./administrators";
+import { buildExpiryWarning, type Administrator } from "./administrators";
 import type { VaultServer } from "../client/client";
 import { assertSameCluster, assertNoEarlierInitialisation, verifyCluster } from "../client/cluster-identity";
 import {
@@ -24,7 +25,7 @@ import { hasUnstoredUpdate } from "../client/unstored-update";
 import type { VaultAccess } from "../client/connect";
 import { DEVELOPMENT_RECOVERY, withDevelopmentIdentity } from "./development";
 import { finishInitialization, updateCluster, type FinishOptions, type InitProgress } from "./finish";
-import { assertAutoUnseal, initialiseCluster, isUninitialised } from "./init-call";
+import { assertAutoUnseal, findInitialisedStatus, initialiseCluster } from "./init-call";
 import { waitForRouting, waitForSealStatus } from "./routing";
 import {
     validateInitialization,
@@ -37,12 +38,12 @@ import type { VaultInitializationState } from "./state";
 import { pickShareDelivery } from "./record";
 import { ADOPTION_NOTE, openRecoverySession } from "./recovery-token";
 import {
-    requireCurrentAdministrator,
+    findCurrentAdmin,
     isLoginRejected,
     listLoginRoles,
+    requireCurrentAdministrator,
     signIn,
     signOut,
-    type Session,
 } from "../client/session";
 import { advanceShares } from "../shares/advance";
 import { refreshShares } from "../shares/observe";
@@ -119,11 +120,10 @@ export const vaultInitialization: ResourceType<
     async create(inputs, context) {
         const { client, now, log } = withDevelopmentIdentity(context, inputs);
         const admin = requireCurrentAdministrator(inputs.administrators, client.identity, now());
-        const server = client.open(inputs);
-        try {
+        return closeAfter(client.open(inputs), async (server) => {
             const id = inputs.address;
             assertAutoUnseal(await waitForSealStatus(server, id, log), inputs.address);
-            const isEmpty = await isUninitialised(server, inputs.nodes);
+            const isEmpty = (await findInitialisedStatus(server, inputs.nodes)) === undefined;
             const state = isEmpty
                 ? await initialiseAndFinish(id, server, inputs, client, now())
                 : await finishInitialization({
@@ -136,15 +136,12 @@ export const vaultInitialization: ResourceType<
             await waitForRouting(server, inputs, { log });
             const created = isEmpty ? state : await refreshShares(state, context, { isTakeover: true });
             return { id, state: { ...created, ...rememberAdministrator(undefined, inputs, context) } };
-        } finally {
-            server.close();
-        }
+        });
     },
 
     async read(id, state, context) {
         const { client, now } = withDevelopmentIdentity(context, state);
-        const server = client.open(state);
-        try {
+        return closeAfter(client.open(state), async (server) => {
             const status = await readSealStatus(server);
             if (status.initialized) assertSameCluster(state, status.cluster_id);
             const { session, ...observation } = await observeNode(server, state, client, now(), status);
@@ -155,9 +152,7 @@ export const vaultInitialization: ResourceType<
             const canReadShares = canReadConfiguration && state.unfinished === undefined;
             const refreshed = canReadShares ? await refreshShares(state, context) : state;
             return { id, state: { ...refreshed, condition, drifted } };
-        } finally {
-            server.close();
-        }
+        });
     },
 
     async update(id, state, inputs, context) {
@@ -194,8 +189,7 @@ async function updateConfiguration(
     const { owner, clusterName, clusterId, unfinished } = state;
     const sharedOptions = { inputs, recoveryToken, last: state, warn: log };
     const requireAdmin = () => requireCurrentAdministrator(inputs.administrators, client.identity, now());
-    const server = client.open(inputs);
-    try {
+    return closeAfter(client.open(inputs), async (server) => {
         const status = await readSealStatus(server);
         if (status.initialized) assertSameCluster({ ...state, ...inputs }, status.cluster_id);
         const isSameCluster = clusterId !== undefined && clusterId === status.cluster_id;
@@ -205,7 +199,7 @@ async function updateConfiguration(
         if (unfinished !== undefined) {
             const admin = requireAdmin();
             if (!isSameCluster) assertSameAddress(state, inputs.address);
-            const isEmpty = !status.initialized && (await isUninitialised(server, inputs.nodes));
+            const isEmpty = !status.initialized && !(await findInitialisedStatus(server, inputs.nodes));
             if (isEmpty) assertNoEarlierInitialisation(state);
             const savedProgress: InitProgress = { ...unfinished, ...progress, clusterId };
             const finished = isEmpty
@@ -228,7 +222,7 @@ async function updateConfiguration(
         if (shouldRecover) {
             const admin = requireAdmin();
             if (session !== undefined) await signOut(session);
-            return await finishInitialization({ ...sharedOptions, server, admin, progress });
+            return finishInitialization({ ...sharedOptions, server, admin, progress });
         }
         const recovery = inputs.development && DEVELOPMENT_RECOVERY;
         if (!isHealthy(condition)) throw conditionError(condition, inputs.address, recovery);
@@ -241,9 +235,7 @@ async function updateConfiguration(
         await updateCluster({ ...sharedOptions, session, currentAdmin, isHandover, now: now() });
         await signOut(session);
         return { ...inputs, ...pickShareDelivery(state), clusterName, clusterId, condition, drifted: [] };
-    } finally {
-        server.close();
-    }
+    });
 }
 
 /** Calls `sys/init` and finishes the initialisation. If a later step fails, the progress is saved in the state. */
@@ -329,13 +321,6 @@ async function observeNode(
         if (isClusterUnavailable(error)) return { ...observation, signIn: "unavailable" };
         throw error;
     }
-}
-
-/** Returns the declared administrator that the configured client certificate matches, if any. */
-function findCurrentAdmin(inputs: VaultInitializationInputs, { identity }: VaultAccess, now: Date) {
-    if (identity === undefined) return undefined;
-    const match = matchAdministrator(inputs.administrators, identity.certificatePem, now);
-    return "refusal" in match ? undefined : match;
 }
 
 /** Throws if the address changed during an unfinished initialisation: the stored root token is for the old cluster. */

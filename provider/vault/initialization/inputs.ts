@@ -192,40 +192,37 @@ function validateShareDelivery({ pgpKeys, secretsManager, development }: Planned
     if (pgpKeys === undefined || secretsManager === undefined) return [];
     // Both inputs seem to be set, but a value that is not known yet may still resolve to undefined.
     if (pgpKeys === UNKNOWN || secretsManager === UNKNOWN) return [];
-    return [
-        {
-            property: "secretsManager",
-            reason: `Cannot be combined with ${nameProperty("pgpKeys")}. Remove one of them.`,
-        },
-    ];
+    const reason = `Cannot be combined with ${nameProperty("pgpKeys")}. Remove one of them.`;
+    return [{ property: "secretsManager", reason }];
 }
 
 function validateShares(inputs: Planned): readonly CheckFailure[] {
     const failures: CheckFailure[] = [];
+    const refuse = (property: string, reason: string) => failures.push({ property, reason });
     const { pgpKeys, recoveryThreshold } = inputs;
     const shares = countShares(inputs);
     if (shares === undefined) return [];
     // The schema already requires `recoveryShares` to be at least 3, so a lower count comes from `pgpKeys`.
     if (shares < 3)
-        failures.push({
-            property: "pgpKeys",
-            reason: `Each key gets one share, so there would be only ${shares}. Give at least 3 keys: with fewer, there is no spare if a share is lost.`,
-        });
+        refuse(
+            "pgpKeys",
+            `Each key gets one share, so there would be only ${shares}. Give at least 3 keys: with fewer, there is no spare if a share is lost.`,
+        );
     if (Array.isArray(pgpKeys) && pgpKeys.length !== shares)
-        failures.push({
-            property: "pgpKeys",
-            reason: `There are ${pgpKeys.length} keys for ${shares} shares. Give one key for each share.`,
-        });
+        refuse(
+            "pgpKeys",
+            `There are ${pgpKeys.length} keys for ${shares} shares. Give one key for each share.`,
+        );
     if (isKnown<readonly string[] | undefined>(pgpKeys) && new Set(pgpKeys).size !== (pgpKeys?.length ?? 0))
-        failures.push({
-            property: "pgpKeys",
-            reason: "Duplicate key: its holder would have two shares. Use a different key for each holder.",
-        });
+        refuse(
+            "pgpKeys",
+            "Duplicate key: its holder would have two shares. Use a different key for each holder.",
+        );
     if (typeof recoveryThreshold === "number" && recoveryThreshold >= shares)
-        failures.push({
-            property: "recoveryThreshold",
-            reason: `Must be at most ${shares - 1} with ${shares} shares: otherwise, losing one share makes the remaining shares useless. Lower the threshold, or raise ${spellArgument("recoveryShares")}.`,
-        });
+        refuse(
+            "recoveryThreshold",
+            `Must be at most ${shares - 1} with ${shares} shares: otherwise, losing one share makes the remaining shares useless. Lower the threshold, or raise ${spellArgument("recoveryShares")}.`,
+        );
     return failures;
 }
 
@@ -274,11 +271,6 @@ export function formatPgpKeysRemedy(): string {
 
 function isHttpsOrigin(text: string): boolean {
     if (!URL.canParse(text)) return false;
-    const { protocol, hostname, pathname, search, hash, username, password } = new URL(text);
-    return (
-        protocol === "https:" &&
-        hostname !== "" &&
-        (pathname === "/" || pathname === "") &&
-        search + hash + username + password === ""
-    );
+    const { protocol, pathname, search, hash, username, password } = new URL(text);
+    return protocol === "https:" && pathname === "/" && search + hash + username + password === "";
 }

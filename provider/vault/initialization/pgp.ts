@@ -162,22 +162,12 @@ function* parsePackets(bytes: Buffer): Generator<Packet> {
 /** Computes a key's fingerprint: SHA-1 for version 4, SHA-256 for version 6 (RFC 9580, section 5.5.4). */
 function computeFingerprint(body: Buffer): string {
     const version = body[0];
-    const length = Buffer.alloc(version === 6 ? 4 : 2);
-    if (version === 4) {
-        length.writeUInt16BE(body.length);
-        return createHash("sha1")
-            .update(Buffer.from([0x99]))
-            .update(length)
-            .update(body)
-            .digest("hex");
-    }
-    if (version === 6) {
-        length.writeUInt32BE(body.length);
-        return createHash("sha256")
-            .update(Buffer.from([0x9b]))
-            .update(length)
-            .update(body)
-            .digest("hex");
+    if (version === 4 || version === 6) {
+        const [algorithm, tag, lengthOctets] =
+            version === 4 ? (["sha1", 0x99, 2] as const) : (["sha256", 0x9b, 4] as const);
+        const prefix = Buffer.alloc(1 + lengthOctets, tag);
+        prefix.writeUIntBE(body.length, 1, lengthOctets);
+        return createHash(algorithm).update(prefix).update(body).digest("hex");
     }
     throw invalidInput(
         undefined,

@@ -1,11 +1,7 @@
 /** Looks up and revokes Vault tokens by their accessors, such as those of former administrators. */
 import { z } from "zod";
-import { anySchema } from "../client/client";
-import type { Session } from "../client/session";
+import { get, listKeys, post, type Session } from "../client/calls";
 
-export const keyListSchema = z.object({
-    data: z.object({ keys: z.array(z.string()).optional() }).optional(),
-});
 const lookupSelfSchema = z.object({ data: z.object({ accessor: z.string() }) });
 const tokenSchema = z.object({
     path: z.string(),
@@ -32,20 +28,15 @@ export async function lookUpToken(
 
 /** Vault lists only accessors, so this takes one lookup for every token of the root namespace. */
 export async function* listTokens(session: Session): AsyncGenerator<TokenFacts> {
-    const { data } = await session.server.call("GET", "auth/token/accessors?list=true", keyListSchema, {
-        token: session.token,
-        acceptStatuses: [404],
-    });
-    for (const accessor of data.data?.keys ?? []) {
+    for (const accessor of await listKeys(session.server, "auth/token/accessors", session.token)) {
         const found = await lookUpToken(session, accessor);
         if (found !== undefined) yield found;
     }
 }
 
 /** Revokes a token together with every token that was made under it. */
-export async function revokeTokenTree({ server, token }: Session, accessor: string): Promise<void> {
-    const options = { token, body: { accessor }, acceptStatuses: TOKEN_GONE_STATUSES };
-    await server.call("POST", "auth/token/revoke-accessor", anySchema, options);
+export async function revokeTokenTree(session: Session, accessor: string): Promise<void> {
+    await post(session, "auth/token/revoke-accessor", { accessor }, { acceptStatuses: TOKEN_GONE_STATUSES });
 }
 
 /**
@@ -55,8 +46,7 @@ export async function revokeTokenTree({ server, token }: Session, accessor: stri
  */
 export async function revokeRoleTokens(session: Session, roles: readonly string[]): Promise<void> {
     if (roles.length === 0) return;
-    const { server, token } = session;
-    const own = (await server.call("GET", "auth/token/lookup-self", lookupSelfSchema, { token })).data.data;
+    const own = (await get(session, "auth/token/lookup-self", lookupSelfSchema)).data;
     for await (const { accessor, path, meta } of listTokens(session))
         if (accessor !== own.accessor && path === "auth/cert/login" && roles.includes(meta?.cert_name ?? ""))
             await revokeTokenTree(session, accessor);

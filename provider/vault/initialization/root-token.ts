@@ -1,11 +1,12 @@
 /** Looks up and revokes Vault root tokens, and confirms each revocation. Tokens made under one keep working. */
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
-import { anySchema, type VaultServer } from "../client/client";
+import { listKeys, pollUntil, post, type Session } from "../client/calls";
+import type { VaultServer } from "../client/client";
 import { RECOVERY_TOKEN_VARIABLE } from "../client/connect";
 import { VaultRefusal } from "../client/errors";
-import { REPLICATION_TIMEOUT_MS, type Session } from "../client/session";
-import { keyListSchema, listTokens, lookUpToken, revokeTokenTree, type TokenFacts } from "./role-tokens";
+import { REPLICATION_TIMEOUT_MS } from "../client/session";
+import { listTokens, lookUpToken, revokeTokenTree, type TokenFacts } from "./role-tokens";
 
 const lookupSchema = z.object({
     data: z.object({ accessor: z.string(), policies: z.array(z.string()) }),
@@ -44,8 +45,7 @@ export async function openRootSession(
  */
 export async function revokeRootToken({ server, token }: Session): Promise<void> {
     // A 403 means that an earlier attempt, whose response was lost, already revoked the token.
-    const options = { token, body: { token }, acceptStatuses: [403] };
-    await server.call("POST", "auth/token/revoke-orphan", anySchema, options);
+    await post({ server, token }, "auth/token/revoke-orphan", { token }, { acceptStatuses: [403] });
     await waitUntilRevoked(async () => (await openRootSession(server, token)) === undefined);
 }
 
@@ -70,26 +70,17 @@ export async function revokeByAccessor(session: Session, accessor: string): Prom
 
 /** A lookup does not name a token's parent. A child is no orphan and no older, and may be in any namespace. */
 async function mayHaveChildren(session: Session, root: TokenFacts): Promise<boolean> {
-    const { data: namespaces } = await session.server.call("GET", "sys/namespaces?list=true", keyListSchema, {
-        token: session.token,
-        acceptStatuses: [404],
-    });
-    if (namespaces.data?.keys?.length) return true;
+    if ((await listKeys(session.server, "sys/namespaces", session.token)).length > 0) return true;
     for await (const { accessor, orphan, creation_time: time } of listTokens(session))
         if (!orphan && time >= root.creation_time && accessor !== root.accessor) return true;
     return false;
 }
 
 async function waitUntilRevoked(isRevoked: () => Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + REPLICATION_TIMEOUT_MS;
-    while (!(await isRevoked())) {
-        if (Date.now() > deadline) {
-            throw new PortcullisError({
-                code: "ProofFailed",
-                problem: "The root token still works after it was revoked.",
-                remedy: "Run again. If that does not help, revoke it as an administrator with `bao token revoke -mode=orphan`, which keeps the tokens that were made under it.",
-            });
-        }
-        await new Promise((resolve) => setTimeout(resolve, 250));
-    }
+    if (await pollUntil(isRevoked, REPLICATION_TIMEOUT_MS)) return;
+    throw new PortcullisError({
+        code: "ProofFailed",
+        problem: "The root token still works after it was revoked.",
+        remedy: "Run again. If that does not help, revoke it as an administrator with `bao token revoke -mode=orphan`, which keeps the tokens that were made under it.",
+    });
 }

@@ -1,17 +1,11 @@
 /** Stores Vault recovery shares in AWS Secrets Manager, one secret per share. */
-import type { SecretsManagerClient } from "@aws-sdk/client-secrets-manager";
 import { PortcullisError } from "../../shared/errors";
 import { awsClientSettings, explainAwsFailure } from "../../shared/https/aws-client";
 import { redactSecrets } from "../../shared/text/redaction";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
+import type { VaultInitializationInputs } from "./inputs";
 
-export interface SecretsManagerLocation {
-    /** The secrets are `<prefix>-1`, `<prefix>-2` and so on. */
-    readonly prefix: string;
-    readonly region: string;
-    /** The KMS key that encrypts the secrets. Default: the account's key for Secrets Manager. */
-    readonly kmsKeyId?: string | undefined;
-}
+type SecretsManagerLocation = NonNullable<VaultInitializationInputs["secretsManager"]>;
 
 export interface ShareSecrets {
     /** The secrets' names, in the order of the shares. */
@@ -44,31 +38,26 @@ export async function openShareSecrets(
     count: number,
 ): Promise<ShareSecrets> {
     const sdk = await import("@aws-sdk/client-secrets-manager");
-    const client: SecretsManagerClient = new sdk.SecretsManagerClient({
-        ...awsClientSettings(TIMEOUTS),
-        region: location.region,
-    });
+    const client = new sdk.SecretsManager({ ...awsClientSettings(TIMEOUTS), region: location.region });
     const names = listShareSecretNames(location.prefix, count);
 
     const putValue = (name: string, value: string): Promise<unknown> =>
         callAws("PutSecretValue", name, [value], () =>
-            client.send(new sdk.PutSecretValueCommand({ SecretId: name, SecretString: value })),
+            client.putSecretValue({ SecretId: name, SecretString: value }),
         );
 
     const createOrReuse = async (name: string, owner: string, previousAttempt?: string): Promise<void> => {
         try {
             await callAws("CreateSecret", name, [], () =>
-                client.send(
-                    new sdk.CreateSecretCommand({
-                        Name: name,
-                        Description: `A recovery share of a Vault cluster (${owner})`,
-                        ...(location.kmsKeyId === undefined ? {} : { KmsKeyId: location.kmsKeyId }),
-                        Tags: [
-                            { Key: SHARE_STATUS_TAG, Value: NO_SHARE },
-                            { Key: OWNER_TAG, Value: owner },
-                        ],
-                    }),
-                ),
+                client.createSecret({
+                    Name: name,
+                    Description: `A recovery share of a Vault cluster (${owner})`,
+                    ...(location.kmsKeyId === undefined ? {} : { KmsKeyId: location.kmsKeyId }),
+                    Tags: [
+                        { Key: SHARE_STATUS_TAG, Value: NO_SHARE },
+                        { Key: OWNER_TAG, Value: owner },
+                    ],
+                }),
             );
         } catch (error) {
             if (!(error instanceof PortcullisError)) throw error;
@@ -78,7 +67,7 @@ export async function openShareSecrets(
                 error.cause instanceof sdk.InvalidRequestException;
             if (!isNameTaken) throw error;
             const { Tags = [], DeletedDate } = await callAws("DescribeSecret", name, [], () =>
-                client.send(new sdk.DescribeSecretCommand({ SecretId: name })),
+                client.describeSecret({ SecretId: name }),
             ).catch((describeError: unknown) => {
                 // Unless AWS said that the secret exists, the error of CreateSecret is the real cause.
                 throw error.cause instanceof sdk.ResourceExistsException ? describeError : error;
@@ -100,20 +89,14 @@ export async function openShareSecrets(
             for (const name of names) await putValue(name, NO_SHARE);
         },
         async deliver(shares, attempt) {
+            const Tags = [
+                { Key: SHARE_STATUS_TAG, Value: "held" },
+                { Key: ATTEMPT_TAG, Value: attempt },
+            ];
             for (const [index, share] of shares.slice(0, names.length).entries()) {
                 const name = names[index] ?? "";
                 // Tag first, so that a secret that may hold a share is never mistaken for an empty one.
-                await callAws("TagResource", name, [], () =>
-                    client.send(
-                        new sdk.TagResourceCommand({
-                            SecretId: name,
-                            Tags: [
-                                { Key: SHARE_STATUS_TAG, Value: "held" },
-                                { Key: ATTEMPT_TAG, Value: attempt },
-                            ],
-                        }),
-                    ),
-                );
+                await callAws("TagResource", name, [], () => client.tagResource({ SecretId: name, Tags }));
                 await putValue(name, share);
             }
         },
@@ -130,13 +113,11 @@ export async function markSecretsReplaced(
     warn: ((text: string) => void) | undefined,
 ): Promise<void> {
     const sdk = await import("@aws-sdk/client-secrets-manager");
-    const client = new sdk.SecretsManagerClient({ ...awsClientSettings(TIMEOUTS), region });
+    const client = new sdk.SecretsManager({ ...awsClientSettings(TIMEOUTS), region });
     const Tags = [{ Key: SHARE_STATUS_TAG, Value: "replaced" }];
     for (const name of names) {
         try {
-            await callAws("TagResource", name, [], () =>
-                client.send(new sdk.TagResourceCommand({ SecretId: name, Tags })),
-            );
+            await callAws("TagResource", name, [], () => client.tagResource({ SecretId: name, Tags }));
         } catch (error) {
             if (!(error instanceof PortcullisError)) throw error;
             warn?.(

@@ -1,17 +1,8 @@
 /** Implements the TlsFilesCheck resource, which validates the TLS files of Vault nodes before any node starts. */
-import { z } from "zod";
 import { storeInputs } from "../../shared/stored-inputs";
 import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
-import { validateTlsFiles, type TlsFiles } from "./tls-files";
-
-const schema = z.object({
-    serverName: z.string(),
-    certificate: z.string(),
-    publicKey: z.string(),
-    authorities: z.string(),
-});
-const PROPERTIES = schema.keyof().options;
+import { type TlsFiles, tlsFilesSchema, validateTlsFiles } from "./tls-files";
 
 /**
  * Creates nothing. The check is a resource, rather than code in the Pulumi program, for two reasons. Only the provider
@@ -20,9 +11,7 @@ const PROPERTIES = schema.keyof().options;
  */
 export const tlsFilesCheck: ResourceType<TlsFiles, TlsFiles, undefined> = {
     token: "vault:TlsFilesCheck",
-    schema,
-
-    check: (inputs, now) => checkInputs(schema, inputs, (planned) => validateTlsFiles(planned, now)),
-
-    ...storeInputs<TlsFiles>("tls-files", PROPERTIES),
+    schema: tlsFilesSchema,
+    check: (inputs, now) => checkInputs(tlsFilesSchema, inputs, (planned) => validateTlsFiles(planned, now)),
+    ...storeInputs<TlsFiles>("tls-files", tlsFilesSchema.keyof().options),
 };

@@ -1,4 +1,5 @@
 /** Validates the TLS files of Vault nodes: the certificate's name, usages and validity, its key, and its chain. */
+import { z } from "zod";
 import { type Pools, followIssuers } from "../../pki/chains/paths";
 import { collectFailures } from "../../shared/invalid-args";
 import { isKnown } from "../../engine/inputs";
@@ -20,16 +21,17 @@ import { exportPublicKeyPem, withNamedCurve } from "../../pki/x509/key-encoding"
 import { spellArgument } from "../../shared/text/naming";
 
 /** The files to validate. They contain no secret, because the private key is represented by its public key. */
-export interface TlsFiles {
+export const tlsFilesSchema = z.object({
     /** The DNS name that nodes and clients connect to. */
-    readonly serverName: string;
+    serverName: z.string(),
     /** The leaf certificate followed by its intermediates, PEM. */
-    readonly certificate: string;
+    certificate: z.string(),
     /** The public key of the nodes' private key, PEM. Empty if the private key cannot be parsed. */
-    readonly publicKey: string;
+    publicKey: z.string(),
     /** The root certificates, PEM. */
-    readonly authorities: string;
-}
+    authorities: z.string(),
+});
+export type TlsFiles = z.output<typeof tlsFilesSchema>;
 
 const AUTHORITY_WARNING =
     "The nodes' certificate is itself a CA (CA:TRUE), so anyone with a node's key can issue certificates that its clients trust. Issue one with CA:FALSE from a separate CA.";

@@ -12,11 +12,6 @@ const KEY_BLOCK = /-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----([A-Za-z0-9+/=\s]*)
 /** The block that `openssl ecparam -genkey` writes before the key. Go and OpenSSL both skip it. */
 const CURVE_BLOCK = /^-----BEGIN EC PARAMETERS-----\n[A-Za-z0-9+/=]+\n-----END EC PARAMETERS-----\n/;
 
-/** Removes the zero bytes from ASCII text that was saved as UTF-16, as Windows PowerShell does. */
-function withoutZeroBytes(text: string): string {
-    return text.replaceAll("\0", "");
-}
-
 /** Strips everything but the certificates. Invalid text is returned unchanged, for validation to reject. */
 export function normaliseNodeCertificates(text: string): string {
     return keepIfClean(text, tryReadBundle(text));
@@ -44,7 +39,8 @@ export function normaliseNodePrivateKey(text: string): string {
 
 /** Returns the first unencrypted private key in `text` and its canonical PEM block, or undefined if there is none. */
 export function readPrivateKey(text: string): { readonly key: KeyObject; readonly pem: string } | undefined {
-    const [, label, body] = KEY_BLOCK.exec(withoutZeroBytes(text)) ?? [];
+    // ASCII text has zero bytes if it was saved as UTF-16, as Windows PowerShell does.
+    const [, label, body] = KEY_BLOCK.exec(text.replaceAll("\0", "")) ?? [];
     if (label === undefined || body === undefined) return undefined;
     const pem = encodePem(label, Buffer.from(body, "base64"));
     try {

@@ -6,12 +6,14 @@ import { getSystemCode } from "../../shared/error-code";
 import { PortcullisError } from "../../shared/errors";
 import { expandHome } from "../../shared/files/location";
 import { nameArgument } from "../../shared/text/naming";
+import { closeAfter } from "../client/calls";
 import { probeCluster } from "../client/cluster-identity";
 import { SKIP_SNAPSHOT_VARIABLE, type VaultAccess } from "../client/connect";
 import { readSealStatus } from "../client/node-status";
 import { signIn, signOut } from "../client/session";
 import { findInitialisedStatus } from "../initialization/init-call";
 import { connectToActiveNode } from "../snapshot/active-node";
+import { invalidSettingError } from "../snapshot/errors";
 import { formatSnapshotId } from "../snapshot/names";
 import { saveSnapshotToFile } from "../snapshot/save-to-file";
 import { assertSnapshotSource, type ExpectedCluster } from "./snapshot-source";
@@ -70,32 +72,36 @@ async function saveCluster(
     { client, now, log }: Context<VaultAccess>,
 ): Promise<Pick<Cluster, "clusterId">> {
     const { cluster, nodes } = expected;
-    const server = client.open(target);
-    try {
+    return closeAfter(client.open(target), async (server) => {
         // The load balancer may route to a new, uninitialised node, so look for an initialised one first.
         const status = (await findInitialisedStatus(server, nodes)) ?? (await readSealStatus(server));
         assertSnapshotSource(expected, target.address, status, client.adoptedClusterId);
-        if (client.identity === undefined) throw missingCertificateError();
-        if (isDefaultFolder && client.isPipeline) throw temporaryDiskError(folder);
+        if (client.identity === undefined)
+            throw invalidSettingError(
+                "VAULT_CLIENT_CERT",
+                "Missing administrator certificate.",
+                "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to the files with an administrator's certificate and key.",
+            );
+        if (isDefaultFolder && client.isPipeline)
+            throw invalidSettingError(
+                "upgrades.snapshotFolder",
+                `This run is in a pipeline, which may delete the folder ${folder} when the job ends.`,
+                `Deploy the upgrade from your own machine, or set ${nameArgument("upgrades.snapshotFolder")} to a folder that the pipeline keeps.`,
+            );
         // The undefined role lets the server choose the role that matches the certificate.
         const session = await signIn(server, [undefined]);
         try {
-            const node = await connectToActiveNode(target);
-            try {
+            return await closeAfter(await connectToActiveNode(target), async (node) => {
                 const file = `${cluster}-${formatSnapshotId(now(), await node.readIndex())}.snap`;
                 const path = resolve(expandHome(folder), file);
                 const { size } = await saveSnapshotToFile(node, session.token, path);
                 log?.(`Saved before the upgrade: ${path}, ${size} bytes.`);
                 return { clusterId: status.cluster_id };
-            } finally {
-                node.close();
-            }
+            });
         } finally {
             await signOut(session);
         }
-    } finally {
-        server.close();
-    }
+    });
 }
 
 /** Adds to a snapshot's error that no node was replaced, and how to go on. */
@@ -116,22 +122,5 @@ function explainFailure(error: unknown, { cluster }: Cluster, { folder }: Snapsh
         problem: `No snapshot could be saved before the upgrade, so no node was replaced. ${problem}`,
         remedy: `${remedy} To go on without a snapshot, as when the upgrade repairs a Vault that is down, run once with ${SKIP_SNAPSHOT_VARIABLE}=${cluster}.`,
         cause: error,
-    });
-}
-
-function temporaryDiskError(folder: string): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        problem: `This run is in a pipeline, which may delete the folder ${folder} when the job ends.`,
-        remedy: `Deploy the upgrade from your own machine, or set ${nameArgument("upgrades.snapshotFolder")} to a folder that the pipeline keeps.`,
-    });
-}
-
-function missingCertificateError(): PortcullisError {
-    return new PortcullisError({
-        code: "InvalidConfiguration",
-        property: "VAULT_CLIENT_CERT",
-        problem: "Missing administrator certificate.",
-        remedy: "Set VAULT_CLIENT_CERT and VAULT_CLIENT_KEY to the files with an administrator's certificate and key.",
     });
 }

@@ -9,7 +9,7 @@ import type { VaultInitializationState as State } from "../initialization/state"
 import { allowHoldersStep, ensureHoldersToken, revokeHoldersAccess } from "./holders-token";
 import { findNewShares } from "./live-shares";
 import { describeHoldersStep, describeOutcome } from "./messages";
-import type { RecordedChange, ShareSet, SharesRecord, StoredKey } from "./model";
+import type { RecordedChange, ShareSet, SharesRecord } from "./model";
 import { observeShares, withActiveSession, type ActiveSession, type SharesObservation } from "./observe";
 import { readSharesRecord, writeSharesRecord } from "./record";
 import {
@@ -72,12 +72,17 @@ export async function advanceShares(
             if (outcome !== undefined) context.log?.(outcome);
             if (state.pgpKeys === undefined || fulfilsRequest(live, state)) return state;
             await assertKeysCanEncrypt(state.pgpKeys, state.product, context.now());
-            return inviteHolders(
-                session,
-                state,
-                { live, ...(await startChange(session, state, stored)) },
-                context,
-            );
+            const request = buildRequest(state);
+            const started = await startAttempt(session, state.pgpKeys, request.threshold);
+            const { keyDigest, sealKey } = stored;
+            const change = {
+                request,
+                pgpKeysDigest: hashKeys(state),
+                nonce: started.nonce,
+                keyDigest,
+                sealKey,
+            };
+            return inviteHolders(session, state, { live, change, attempt: started }, context);
         });
     } catch (error) {
         throw new PartialFailure<State>(id, { ...state, shareStep: state.shareStep ?? "update" }, error);
@@ -98,19 +103,6 @@ async function findOpenChange(
     if (attempt.verification_nonce === "") return { live, change, attempt };
     const newShares = findNewShares(change, await readBackup(session));
     return newShares && { live, change, attempt, newShares };
-}
-
-async function startChange(
-    session: ActiveSession,
-    state: State,
-    { keyDigest, sealKey }: StoredKey,
-): Promise<Pick<OpenChange, "change" | "attempt">> {
-    const request = buildRequest(state);
-    const attempt = await startAttempt(session, state.pgpKeys ?? [], request.threshold);
-    return {
-        attempt,
-        change: { request, pgpKeysDigest: hashKeys(state), nonce: attempt.nonce, keyDigest, sealKey },
-    };
 }
 
 /** Records the change, lets the holders take their step, and returns a state with what they need for it. */

@@ -1,5 +1,6 @@
 /** Defines what the Pulumi state and the cluster's record say about recovery shares. No field holds a plaintext share. */
 import { z } from "zod";
+import { deliverySchema } from "../initialization/record";
 
 /** What a program asks for. The shares are replaced when it changes. */
 const requestSchema = z.object({
@@ -22,11 +23,7 @@ const factsSchema = z.object({
 });
 export type ShareFacts = z.output<typeof factsSchema>;
 
-const setSchema = factsSchema.extend({
-    encryptedShares: z.array(z.string()).readonly().optional(),
-    pgpFingerprints: z.array(z.string()).readonly().optional(),
-    shareSecrets: z.array(z.string()).readonly().optional(),
-});
+const setSchema = factsSchema.extend(deliverySchema.shape);
 /** The shares of one recovery key. If they were made outside this package, only the facts are known. */
 export type ShareSet = z.output<typeof setSchema>;
 

@@ -61,12 +61,8 @@ export async function observeShares(
     const recorded =
         record?.live ??
         findInitialShares(state, pickShareDelivery(await readRecord(session)), stored, isTakeover);
-    return {
-        recorded,
-        stored,
-        backup,
-        live: determineLiveShares({ ...record, live: recorded }, stored, backup),
-    };
+    const live = determineLiveShares({ ...record, live: recorded }, stored, backup);
+    return { recorded, stored, backup, live };
 }
 
 /** Puts the live shares into the state. A failure is only logged, because a repair may need this refresh or takeover. */

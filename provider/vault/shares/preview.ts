@@ -74,13 +74,8 @@ export function describeNextStep(
 }
 
 function pickKnownInputs(planned: Planned): ShareInputs | undefined {
-    const { recoveryShares, recoveryThreshold, pgpKeys, secretsManager, shareGeneration } = planned;
-    const inputs: PlannedInputs<ShareInputs> = {
-        recoveryShares,
-        recoveryThreshold,
-        pgpKeys,
-        secretsManager,
-        shareGeneration,
-    };
+    const inputs: PlannedInputs<ShareInputs> = Object.fromEntries(
+        RECOVERY_INPUTS.map((key) => [key, planned[key]]),
+    );
     return isKnown<ShareInputs>(inputs) ? inputs : undefined;
 }

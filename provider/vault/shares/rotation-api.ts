@@ -1,8 +1,7 @@
 /** Calls the endpoints that replace the recovery key. OpenBao calls that rotating, and Vault rekeying. */
 import { z } from "zod";
-import { anySchema } from "../client/client";
+import { get, remove, type Session } from "../client/calls";
 import { VaultRefusal } from "../client/errors";
-import type { Session } from "../client/session";
 import type { ShareBackup } from "./model";
 
 /** These need a token. OpenBao's endpoints that need none are disabled by default. */
@@ -34,11 +33,9 @@ const backupSchema = z.object({
     }),
 });
 
-export async function readAttempt({ server, token, product }: RotationSession): Promise<Attempt | undefined> {
-    const { data } = await server.call("GET", `${ROTATION_PATHS[product].base}/init`, responseSchema, {
-        token,
-    });
-    return data.started ? data : undefined;
+export async function readAttempt(session: RotationSession): Promise<Attempt | undefined> {
+    const attempt = await get(session, `${ROTATION_PATHS[session.product].base}/init`, responseSchema);
+    return attempt.started ? attempt : undefined;
 }
 
 /**
@@ -62,24 +59,13 @@ export async function startAttempt(
 }
 
 /** Vault cancels an attempt of the last ten minutes only if it is given the nonce. */
-export async function cancelAttempt(
-    { server, token, product }: RotationSession,
-    { nonce }: Attempt,
-): Promise<void> {
-    await server.call("DELETE", `${ROTATION_PATHS[product].base}/init`, anySchema, {
-        token,
-        body: { nonce },
-    });
+export async function cancelAttempt(session: RotationSession, { nonce }: Attempt): Promise<void> {
+    await remove(session, `${ROTATION_PATHS[session.product].base}/init`, { body: { nonce } });
 }
 
-export async function readBackup({
-    server,
-    token,
-    product,
-}: RotationSession): Promise<ShareBackup | undefined> {
+export async function readBackup(session: RotationSession): Promise<ShareBackup | undefined> {
     try {
-        const { data } = (await server.call("GET", ROTATION_PATHS[product].backup, backupSchema, { token }))
-            .data;
+        const { data } = await get(session, ROTATION_PATHS[session.product].backup, backupSchema);
         const entries = Object.entries(data.keys_base64).map(([holder, [share]]) => [holder, share] as const);
         return { nonce: data.nonce, shares: Object.fromEntries(entries) };
     } catch (error) {
@@ -89,6 +75,6 @@ export async function readBackup({
     }
 }
 
-export async function deleteBackup({ server, token, product }: RotationSession): Promise<void> {
-    await server.call("DELETE", ROTATION_PATHS[product].backup, anySchema, { token });
+export async function deleteBackup(session: RotationSession): Promise<void> {
+    await remove(session, ROTATION_PATHS[session.product].backup);
 }

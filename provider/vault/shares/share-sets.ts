@@ -15,18 +15,12 @@ export function listFingerprints(pgpKeys: readonly string[] = []): string[] {
 }
 
 export function buildRequest(inputs: ShareInputs): ShareRequest {
-    const {
-        pgpKeys,
-        secretsManager,
-        recoveryShares = 0,
-        recoveryThreshold = 0,
-        shareGeneration = 1,
-    } = inputs;
+    const { pgpKeys, secretsManager, recoveryShares = 0, recoveryThreshold = 0 } = inputs;
     const recipients =
         secretsManager === undefined
             ? listFingerprints(pgpKeys).sort()
             : listShareSecretNames(secretsManager.prefix, recoveryShares);
-    return { recipients, threshold: recoveryThreshold, generation: shareGeneration };
+    return { recipients, threshold: recoveryThreshold, generation: inputs.shareGeneration ?? 1 };
 }
 
 export function fulfilsRequest({ request }: ShareFacts, inputs: ShareInputs): boolean {

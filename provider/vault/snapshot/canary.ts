@@ -1,7 +1,8 @@
 /** Reads and writes the canary, a Vault entry written just before a snapshot so that a drill can read a known value. */
 import { randomBytes } from "node:crypto";
 import { z } from "zod";
-import { anySchema, type VaultServer } from "../client/client";
+import { get, post, type Session } from "../client/calls";
+import { anySchema } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 import { locatePage } from "../../shared/manual";
 import { canaryPath } from "./canary-path";
@@ -28,15 +29,14 @@ const canarySchema = z.strictObject({
 
 /** Returns `mount` prefixed with `namespace` if the token can read the canary there, and otherwise plain `mount`. */
 export async function findCanaryMount(
-    server: VaultServer,
-    token: string,
+    session: Session,
     mount: string,
     namespace: string | undefined,
 ): Promise<string> {
     if (namespace === undefined) return mount;
     const namespacedMount = prefixNamespace(namespace, mount);
     try {
-        await server.call("GET", canaryPath(namespacedMount), anySchema, { token });
+        await get(session, canaryPath(namespacedMount), anySchema);
         return namespacedMount;
     } catch (error) {
         if (!(error instanceof VaultRefusal) || ![403, 404].includes(error.status)) throw error;
@@ -46,58 +46,39 @@ export async function findCanaryMount(
 }
 
 /** Returns undefined if the path is empty, or holds something else. */
-export async function readCanary(
-    server: VaultServer,
-    token: string,
-    mount: string,
-): Promise<Canary | undefined> {
-    const entry = await readEntry(server, token, mount);
+export async function readCanary(session: Session, mount: string): Promise<Canary | undefined> {
+    const entry = await readEntry(session, mount);
     return entry === "foreign" ? undefined : entry;
 }
 
 /** Returns undefined if it cannot be read. Only one save writes a given nonce, so one that was replaced stays replaced. */
-export async function readNonce(
-    server: VaultServer,
-    token: string,
-    mount: string,
-): Promise<string | undefined> {
-    return (await readCanary(server, token, mount).catch(() => undefined))?.nonce;
+export async function readNonce(session: Session, mount: string): Promise<string | undefined> {
+    return (await readCanary(session, mount).catch(() => undefined))?.nonce;
 }
 
 /**
  * Writes a new canary, which keeps the previous one's record of the last good snapshot.
  * @throws SnapshotRefused if the mount is missing, or another entry has the path; VaultRefusal
  */
-export async function renewCanary(
-    server: VaultServer,
-    token: string,
-    mount: string,
-    now: Date,
-): Promise<Canary> {
+export async function renewCanary(session: Session, mount: string, now: Date): Promise<Canary> {
     const remedy = `Set --canary-mount to a dedicated KV version 1 mount (see "Let it sign in" in ${locatePage("docs/start/snapshots.md")}).`;
-    const previous = await readEntry(server, token, mount);
+    const previous = await readEntry(session, mount);
     if (previous === "foreign")
         throw new SnapshotRefused(
             `${canaryPath(mount)} holds an entry that is not a canary. It was not changed.`,
             remedy,
         );
-    const canary = { nonce: generateNonce(), writtenAt: now.toISOString(), lastGood: previous?.lastGood };
-    await writeCanary(server, token, mount, canary).catch((error: unknown) => {
+    const nonce = randomBytes(16).toString("hex");
+    const canary = { nonce, writtenAt: now.toISOString(), lastGood: previous?.lastGood };
+    await writeCanary(session, mount, canary).catch((error: unknown) => {
         if (!(error instanceof VaultRefusal) || ![400, 404, 405].includes(error.status)) throw error;
         throw new SnapshotRefused(`${mount} is not a KV version 1 mount. ${error.problem}`, remedy, error);
     });
     return canary;
 }
 
-async function readEntry(
-    server: VaultServer,
-    token: string,
-    mount: string,
-): Promise<Canary | "foreign" | undefined> {
-    const { data: response } = await server.call("GET", canaryPath(mount), entrySchema, {
-        token,
-        acceptStatuses: [404],
-    });
+async function readEntry(session: Session, mount: string): Promise<Canary | "foreign" | undefined> {
+    const response = await get(session, canaryPath(mount), entrySchema, { acceptStatuses: [404] });
     if (response.data === undefined || response.data === null) return undefined;
     const { data } = canarySchema.safeParse(response.data);
     if (data === undefined) return "foreign";
@@ -106,20 +87,12 @@ async function readEntry(
     return { nonce, writtenAt, lastGood };
 }
 
-export async function writeCanary(
-    server: VaultServer,
-    token: string,
-    mount: string,
-    { nonce, writtenAt, lastGood }: Canary,
-): Promise<void> {
+export async function writeCanary(session: Session, mount: string, canary: Canary): Promise<void> {
+    const { nonce, writtenAt, lastGood } = canary;
     const body = {
         nonce,
         written_at: writtenAt,
         ...(lastGood && { last_good_index: String(lastGood.index), last_good_at: lastGood.at }),
     };
-    await server.call("POST", canaryPath(mount), anySchema, { token, body });
-}
-
-export function generateNonce(): string {
-    return randomBytes(16).toString("hex");
+    await post(session, canaryPath(mount), body);
 }

@@ -1,5 +1,4 @@
 /** Downloads a Vault snapshot and verifies its archive while streaming, without a worker thread. */
-import type { Connection } from "../client/client";
 import type { ActiveNode } from "./active-node";
 import { createArchiveVerifier, type ArchiveInfo, type StateListener } from "./archive/archive";
 import type { Block } from "./archive/blocks";
@@ -20,30 +19,22 @@ interface Listeners {
 export async function downloadAndVerify(
     node: ActiveNode,
     token: string,
-    listeners: Listeners = {},
+    { onBlock, onState }: Listeners = {},
 ): Promise<ArchiveInfo> {
     // After any other failure than a redirect, the listeners may have received data.
-    return transferWithActiveNode(node, isRedirect, (connection) =>
-        downloadOnce(connection, token, listeners),
-    );
-}
-
-async function downloadOnce(
-    connection: Connection,
-    token: string,
-    { onBlock, onState }: Listeners,
-): Promise<ArchiveInfo> {
-    const { blocks, reuse } = downloadSnapshot(connection, token);
-    const verifier = createArchiveVerifier(onState);
-    try {
-        for await (const block of blocks as AsyncIterable<Block>) {
-            await verifier.write(block);
-            await onBlock?.(block);
-            reuse(block);
+    return transferWithActiveNode(node, isRedirect, async (connection) => {
+        const { blocks, reuse } = downloadSnapshot(connection, token);
+        const verifier = createArchiveVerifier(onState);
+        try {
+            for await (const block of blocks as AsyncIterable<Block>) {
+                await verifier.write(block);
+                await onBlock?.(block);
+                reuse(block);
+            }
+            return await verifier.end();
+        } finally {
+            blocks.destroy();
+            verifier.stop();
         }
-        return await verifier.end();
-    } finally {
-        blocks.destroy();
-        verifier.stop();
-    }
+    });
 }

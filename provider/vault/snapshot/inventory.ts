@@ -1,5 +1,6 @@
 /** Lists a Vault server's mounts, policies and issuers, so that a test restore can be compared with the original. */
 import { z } from "zod";
+import { get, listKeys } from "../client/calls";
 import type { VaultServer } from "../client/client";
 
 const typeByPathSchema = z.record(z.string(), z.string());
@@ -23,8 +24,6 @@ export type Inventory = z.infer<typeof inventorySchema>;
 export type InventorySpan = readonly [before: Inventory, after: Inventory];
 
 const mountTableSchema = z.object({ data: z.record(z.string(), z.looseObject({ type: z.string() })) });
-/** The server returns 404 without data for an empty list, and for a missing feature such as namespaces. */
-const keysSchema = z.object({ data: z.object({ keys: z.array(z.string()) }).optional() });
 
 /**
  * Reads the server's inventory.
@@ -33,8 +32,8 @@ const keysSchema = z.object({ data: z.object({ keys: z.array(z.string()) }).opti
  */
 export async function readInventory(server: VaultServer, token: string): Promise<Inventory> {
     const readMountTable = async (path: string): Promise<Record<string, string>> => {
-        const { data } = await server.call("GET", path, mountTableSchema, { token });
-        return Object.fromEntries(Object.entries(data.data).map(([name, { type }]) => [name, type]));
+        const { data } = await get({ server, token }, path, mountTableSchema);
+        return Object.fromEntries(Object.entries(data).map(([name, { type }]) => [name, type]));
     };
     const mounts = await readMountTable("sys/mounts");
     const auth = await readMountTable("sys/auth");
@@ -46,12 +45,6 @@ export async function readInventory(server: VaultServer, token: string): Promise
         if (type === "pki") issuers[path] = await listKeys(server, `${escapePath(path)}issuers`);
     }
     return { mounts, auth, policies, issuers, namespaces };
-}
-
-async function listKeys(server: VaultServer, path: string, token?: string): Promise<string[]> {
-    const options = { token, acceptStatuses: [404] };
-    const { data } = await server.call("GET", `${path}?list=true`, keysSchema, options);
-    return data.data?.keys ?? [];
 }
 
 function escapePath(path: string): string {

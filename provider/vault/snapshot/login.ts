@@ -1,5 +1,5 @@
 /** Signs in to Vault for snapshots, with the AppRole, JWT or Kubernetes auth method. */
-import { z } from "zod";
+import { authSchema } from "../client/calls";
 import { anySchema, type VaultServer } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 
@@ -18,8 +18,6 @@ export type Login =
           /** Reads the service account's token. It may last only ten minutes, so each sign-in reads it again. */
           readonly readJwt: () => string;
       };
-
-const loginSchema = z.object({ auth: z.object({ client_token: z.string() }) });
 
 export interface LoginSession {
     readonly token: string;
@@ -40,7 +38,7 @@ export function prefixNamespace(namespace: string | undefined, path: string): st
 export async function logIn(server: VaultServer, login: Login, namespace?: string): Promise<LoginSession> {
     const logInTo = async (loginNamespace: string | undefined): Promise<LoginSession> => {
         const path = prefixNamespace(loginNamespace, `auth/${login.mount}/login`);
-        const { data } = await server.call("POST", path, loginSchema, buildLoginRequest(login));
+        const { data } = await server.call("POST", path, authSchema, buildLoginRequest(login));
         return { token: data.auth.client_token, namespace: loginNamespace };
     };
     try {

@@ -7,6 +7,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { PortcullisError } from "../../shared/errors";
+import { closeAfter, type Session } from "../client/calls";
 import type { Connection, VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 import { readHealth, type Health } from "../client/node-status";
@@ -75,8 +76,7 @@ const MAX_ATTEMPTS = 10;
  */
 export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
     validateLocation(options.location);
-    const node = await connectToActiveNode(options.vault, options.clientOptions);
-    try {
+    return closeAfter(await connectToActiveNode(options.vault, options.clientOptions), async (node) => {
         options.report({ event: "active-node", address: node.target.address });
         const sessions: LoginSession[] = [];
         const signIn = async (): Promise<string> => {
@@ -91,9 +91,7 @@ export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot>
         } finally {
             for (const session of sessions) await logOut(node.server, session);
         }
-    } finally {
-        node.close();
-    }
+    });
 }
 
 /** Saves without a canary may begin in the same second, at the same Raft index. The bucket gives their name to one. */
@@ -113,31 +111,31 @@ async function saveFromNode(
     signIn: () => Promise<string>,
     options: SaveOptions,
 ): Promise<SavedSnapshot> {
-    let token = await signIn();
+    const session = { server: node.server, token: await signIn() };
     const { location, store, report, kmsKeyId, longTransferMs = 60_000 } = options;
-    const canaryMount = await findCanaryMount(node.server, token, options.canaryMount, options.namespace);
+    const canaryMount = await findCanaryMount(session, options.canaryMount, options.namespace);
     const health = await identifyServer(node.server);
-    const inventory = await tryReadInventory(node.server, token, report);
-    const { startedAt, written, minIndex } = await beginSave(node, token, canaryMount, options);
+    const inventory = await tryReadInventory(session, report);
+    const { startedAt, written, minIndex } = await beginSave(node, session, canaryMount, options);
     if (written !== undefined) report({ event: "canary", index: minIndex });
 
     const id = formatSnapshotId(startedAt, minIndex);
     const key = snapshotKey(location, id);
     const archive = await transferWithActiveNode(node, isStandbyDownload, (connection) =>
-        uploadArchive(connection, token, key, options, (info) => {
+        uploadArchive(connection, session.token, key, options, (info) => {
             assertSnapshotIsFresh(info.index, minIndex, written?.lastGood?.index ?? 0);
         }),
     );
     if (Date.now() - startedAt.getTime() > longTransferMs) {
         // The first token may have expired, so log in again. If that login fails, try the first token anyway.
-        token = await signIn().catch(() => token);
+        session.token = await signIn().catch(() => session.token);
     }
     // An overlapping save may have replaced the canary before the snapshot.
-    const nonce = written && (await readNonce(node.server, token, canaryMount));
+    const nonce = written && (await readNonce(session, canaryMount));
     const canary = nonce === written?.nonce ? written : undefined;
     // Read the inventory again, to detect changes during the snapshot. Skip this if the first read failed, to avoid a
     // second warning.
-    const inventoryAfter = inventory && (await tryReadInventory(node.server, token, report));
+    const inventoryAfter = inventory && (await tryReadInventory(session, report));
     const manifest: Manifest = {
         version: 1,
         id,
@@ -155,15 +153,15 @@ async function saveFromNode(
         term: archive.term,
         savedAt: startedAt.toISOString(),
         ...(canary && { canary: { mount: canaryMount, key: CANARY_KEY, nonce: canary.nonce } }),
-        ...(kmsKeyId === undefined ? {} : { kmsKeyId }),
-        ...(archive.sealKey === undefined ? {} : { sealKey: archive.sealKey }),
+        ...(kmsKeyId !== undefined && { kmsKeyId }),
+        ...(archive.sealKey !== undefined && { sealKey: archive.sealKey }),
         ...buildInventoryFields(inventory, inventoryAfter),
     };
     await store.put(manifestKey(location, id), serializeManifest(manifest));
     if (canary === undefined) return { key, manifest };
     // Record this snapshot in the canary, so that the next run can reject a snapshot that is older.
     const lastGood = { index: archive.index, at: manifest.savedAt };
-    await writeCanary(node.server, token, canaryMount, { ...canary, lastGood }).catch((error: unknown) => {
+    await writeCanary(session, canaryMount, { ...canary, lastGood }).catch((error: unknown) => {
         const reason = error instanceof Error ? error.message : "unknown";
         const text = `The snapshot is valid, but its Raft index could not be recorded in the canary entry in Vault. The next snapshot will be compared with an older index. ${reason}`;
         report({ event: "warning", text });
@@ -175,15 +173,15 @@ async function saveFromNode(
  * Writes the canary, and reads the Raft index. Of saves that read the same index, at most one finds its own canary
  * afterwards. The others begin again, so that their names differ even in a store that has no conditional writes.
  */
-async function beginSave(node: ActiveNode, token: string, mount: string, options: SaveOptions) {
+async function beginSave(node: ActiveNode, session: Session, mount: string, options: SaveOptions) {
     for (let attempt = 1; ; attempt += 1) {
         const startedAt = new Date();
-        const written = await renewCanary(node.server, token, mount, startedAt).catch((error: unknown) => {
+        const written = await renewCanary(session, mount, startedAt).catch((error: unknown) => {
             skipCanary(error, options);
             return undefined;
         });
         const minIndex = await node.readIndex();
-        const nonce = written && (await readNonce(node.server, token, mount));
+        const nonce = written && (await readNonce(session, mount));
         const isAlone = nonce === undefined || nonce === written?.nonce;
         if (isAlone || attempt === MAX_ATTEMPTS) return { startedAt, written, minIndex };
         await backOff(attempt);
@@ -217,8 +215,7 @@ function skipCanary(error: unknown, { canaryMount, report }: SaveOptions): void 
 
 /** Lists the server's mounts, policies and issuers, or warns if it cannot. Only test restores need this inventory. */
 async function tryReadInventory(
-    server: VaultServer,
-    token: string,
+    { server, token }: Session,
     report: SaveOptions["report"],
 ): Promise<Inventory | undefined> {
     try {

@@ -1,11 +1,12 @@
 /** Connects the probes to Vault, and reads from it. */
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { Session } from "../../../../provider/vault/client/calls";
 import type { VaultServer, VaultTarget } from "../../../../provider/vault/client/client";
 import { loadVaultAccess } from "../../../../provider/vault/client/connect";
 import { VaultRefusal, VaultUnusableAnswer } from "../../../../provider/vault/client/errors";
 import { matchAdministrator } from "../../../../provider/vault/initialization/administrators";
-import { listLoginRoles, signIn, signOut, type Session } from "../../../../provider/vault/client/session";
+import { listLoginRoles, signIn, signOut } from "../../../../provider/vault/client/session";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import type { ProbeContext } from "../probe";
 

@@ -2,9 +2,9 @@
 import { posix } from "node:path";
 import { z } from "zod";
 import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { Session } from "../../../../provider/vault/client/calls";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { classifyTransport } from "../../../../provider/vault/client/plain-http";
-import type { Session } from "../../../../provider/vault/client/session";
 import { prefixNamespace } from "../../../../provider/vault/snapshot/login";
 import { readVaultToken } from "../../../ssh/access/vault-signer";
 import { readVaultTarget, readVaultNamespace } from "../../../vault/snapshot/settings";

@@ -3,14 +3,14 @@
  * must match the manifest, a metadata file that is saved with the snapshot. The manifest records a canary (a random
  * value written to Vault before the save) and an inventory (mounts, auth methods, policies and issuers).
  */
-import { drillSnapshot, type DrillEvent, type DrillResult } from "./drill";
+import { printThrough } from "../events";
+import { drillSnapshot, type DrillResult } from "./drill";
 import { findSnapshotToCheck, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { writeReceipt, type Receipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
 import { DrillFailed } from "./failed";
 import { readNodeOptions, isIsolated } from "./settings";
-import { createMetricsReporter } from "../metrics";
-import { formatSize, type Reporter } from "../../../shared/terminal/report";
+import { startMetrics } from "../metrics";
 import { runSnapshotAction, warnThrough, withStore, type ActionResult } from "../run";
 import { readVaultLogin, readVaultNamespace, toSnapshotLocation, type DrillFlags } from "../settings";
 
@@ -30,8 +30,7 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
         const namespace = readVaultNamespace(process.env);
         // The options for starting the temporary server.
         const node = readNodeOptions(flags, process.env);
-        const reportMetrics = createMetricsReporter(flags, "drill");
-        const started = performance.now();
+        const reportMetrics = startMetrics(flags, "drill", report);
         return withStore(flags, async (store) => {
             const location = toSnapshotLocation(flags);
             const snapshot = await findSnapshotToCheck(store, location, snapshotName, warnThrough(report));
@@ -42,7 +41,10 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
                     result: outcome,
                 };
                 await writeReceipt(store, location, receipt).catch((error: unknown) => {
-                    warnAboutReceipt(report, error);
+                    const reason = error instanceof PortcullisError ? ` ${error.problem}` : "";
+                    warnThrough(report)(
+                        `The drill's result was not written to the bucket, so \`portcullis status --live\` will not show this drill.${reason} Give the role s3:PutObject on that object, and kms:GenerateDataKey on the bucket's key.`,
+                    );
                 });
             };
             const result = await drillSnapshot({
@@ -54,29 +56,24 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
                 isolated,
                 signal: abortController.signal,
                 report: (event) => {
-                    printEvent(report, event);
+                    // Unlike a restore, a drill does not send the snapshot next.
+                    if (event.event === "whole")
+                        report.log(event, "The snapshot is complete and matches its manifest.");
+                    else printThrough(report)(event);
                 },
             }).catch(async (error: unknown) => {
                 if (!abortController.signal.aborted && error instanceof DrillFailed)
                     await leaveReceipt("failed");
                 throw error;
             });
-            const durationMs = Math.round(performance.now() - started);
             await leaveReceipt("passed");
-            await reportMetrics(report, snapshot.manifest, durationMs);
-            return formatResult(snapshot, result, durationMs);
+            return formatResult(snapshot, result, await reportMetrics(snapshot.manifest));
         });
     });
     // `runSnapshotAction` sets `exitCode` on failure. In that case exit immediately, because requests to the stopped
     // server may still be pending and would keep the process alive.
     if (process.exitCode !== undefined) process.exit();
     for (const signal of STOP_SIGNALS) process.off(signal, stop);
-}
-
-function warnAboutReceipt(report: Reporter, error: unknown): void {
-    const reason = error instanceof PortcullisError ? ` ${error.problem}` : "";
-    const text = `The drill's result was not written to the bucket, so \`portcullis status --live\` will not show this drill.${reason} Give the role s3:PutObject on that object, and kms:GenerateDataKey on the bucket's key.`;
-    printEvent(report, { event: "warning", text });
 }
 
 function formatResult(
@@ -113,33 +110,4 @@ function formatResult(
         },
         text: `${key} of ${savedAt} was restored in ${(restoredMs / 1_000).toFixed(1)} s and matches its manifest: ${compared}. The server and its data were removed.\n`,
     };
-}
-
-function printEvent(report: Reporter, event: DrillEvent): void {
-    switch (event.event) {
-        case "reading":
-            report.progress(event, `read ${formatSize(event.bytes)} of ${formatSize(event.of)}`);
-            return;
-        case "whole":
-            report.log(event, "The snapshot is complete and matches its manifest.");
-            return;
-        case "starting":
-            report.log(event, `Starting a temporary server: ${event.program}.`);
-            return;
-        case "started":
-            report.log(event, `The server is running at ${event.address}. Restoring the snapshot.`);
-            return;
-        case "restoring":
-            report.progress(event, `sent ${formatSize(event.bytes)} of ${formatSize(event.of)}`);
-            return;
-        case "warning":
-            report.log(event, event.text);
-            return;
-        case "taken":
-            report.log(event, "The server accepted the snapshot. Waiting for it to be applied.");
-            return;
-        case "answering":
-            report.log(event, "The server has the snapshot's data. Comparing the data with the manifest.");
-            return;
-    }
 }

@@ -2,8 +2,8 @@
  * Runs a drill (test restore): restores a snapshot into a temporary Vault server, and compares the result with the
  * snapshot's manifest, a JSON file that records what Vault contained when the snapshot was saved.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { closeAfter, pollUntil } from "../../../../provider/vault/client/calls";
 import { createVaultClient, type VaultServer } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { readHealth } from "../../../../provider/vault/client/node-status";
@@ -15,17 +15,13 @@ import { getInventorySpan, type Manifest } from "../../../../provider/vault/snap
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import type { ArchiveInfo } from "../../../../provider/vault/snapshot/archive/archive";
 import { uploadAndConfirm } from "../restore/outcome";
-import type { RestoreEvent } from "../restore/restore";
+import { type RestoreEvent, verifyWithProgress } from "../restore/restore";
 import { sendSnapshot } from "../restore/send";
 import { isSealMismatch, otherSealKeyError } from "../restore/upload";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { checkSealKey } from "../restore/seal-key";
 import { StateReader } from "../restore/state-reader";
-import {
-    streamVerifiedSnapshot,
-    verifySnapshot,
-    type SnapshotRef,
-} from "../../../../workloads/vault/snapshot-jobs/verify";
+import { streamVerifiedSnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { disarmArchive, packSealedSums } from "./disarm";
 import { blameSnapshot, DrillFailed } from "./failed";
 import { findMemoryWarning } from "./memory";
@@ -67,18 +63,14 @@ export interface DrillResult {
  * @throws DrillFailed if the snapshot is bad; RestoreUnknown; any other PortcullisError if it could not be tested
  */
 export async function drillSnapshot(options: DrillOptions): Promise<DrillResult> {
-    const { store, snapshot, isolated, report, node, signal } = options;
+    const { snapshot, isolated, report, node, signal } = options;
     const stopped = rejectOnAbort(signal);
     // A restored server revokes expired leases, which production may have renewed and may still use. But isolation
     // would not help with a Shamir seal, which has no key id, so that cause is named first.
     const mayBeShamir = snapshot.manifest.sealKey === undefined;
     if (!mayBeShamir) assertNoExternalEffects(snapshot.manifest, isolated);
     const state = new StateReader();
-    let bytesRead = 0;
-    const onChunk = (chunk: Uint8Array): void => {
-        report({ event: "reading", bytes: (bytesRead += chunk.length), of: snapshot.manifest.size });
-    };
-    const verification = verifySnapshot(store, snapshot, onChunk, state.add).catch(blameSnapshot);
+    const verification = verifyWithProgress(options, state.add).catch(blameSnapshot);
     const archive = await Promise.race([verification, stopped]);
     if (state.info.sealType === "shamir") {
         throw invalidSettingError(
@@ -105,8 +97,7 @@ async function restoreAndCompare(
     const token = await initialiseServer(node);
     const warning = node.log.versionWarning();
     if (warning !== undefined) report({ event: "warning", text: warning });
-    const activeNode = await connectToActiveNode(node.target);
-    try {
+    return closeAfter(await connectToActiveNode(node.target), async (activeNode) => {
         await checkSealKey(activeNode, token, sealKey);
         await assertSealOpens(activeNode, token, sealedSums);
         const uploadStartMs = performance.now();
@@ -129,9 +120,7 @@ async function restoreAndCompare(
         await compareCanary(activeNode.server, session, manifest);
         const inventory = await compareInventory(activeNode.server, session, manifest);
         return { restoredMs, inventory };
-    } finally {
-        activeNode.close();
-    }
+    });
 }
 
 /** Has the server open the archive's sealed digests, which it skips for the forced upload that follows. */
@@ -148,24 +137,15 @@ const initSchema = z.object({ root_token: z.string().min(1) });
 
 /** Initialises the server, because only an initialised server accepts a restore. Returns the root token. */
 async function initialiseServer({ target, log }: DrillNode): Promise<string> {
-    const server = createVaultClient(target, undefined);
-    try {
+    return closeAfter(createVaultClient(target, undefined), async (server) => {
         const body = { recovery_shares: 1, recovery_threshold: 1 };
         const { data } = await server.call("POST", "sys/init", initSchema, { body, atMostOnce: true });
-        const deadline = Date.now() + 60_000;
-        for (;;) {
-            if ((await readHealth(server)).isActive) return data.root_token;
-            if (Date.now() > deadline) {
-                throw new SnapshotRefused(
-                    `The drill's server does not unseal by itself. Its log says: ${log.excerpt()}`,
-                    "Check that the seal in --seal-file is the cluster's own, and the permissions on its key.",
-                );
-            }
-            await sleep(200);
-        }
-    } finally {
-        server.close();
-    }
+        if (await pollUntil(async () => (await readHealth(server)).isActive, 60_000)) return data.root_token;
+        throw new SnapshotRefused(
+            `The drill's server does not unseal by itself. Its log says: ${log.excerpt()}`,
+            "Check that the seal in --seal-file is the cluster's own, and the permissions on its key.",
+        );
+    });
 }
 
 async function logInOrExplain(
@@ -199,7 +179,7 @@ async function compareCanary(
             "Run the drill with a role of the root namespace. Or save with VAULT_NAMESPACE set, and a role that may write the canary in that namespace.",
         );
     }
-    const canary = await readCanary(server, token, manifest.canary.mount);
+    const canary = await readCanary({ server, token }, manifest.canary.mount);
     if (canary === undefined) throw mismatchError(["its canary (a test value) is missing"], manifest);
     if (canary.nonce !== manifest.canary.nonce)
         throw mismatchError(["its canary (a test value) differs"], manifest);

@@ -5,10 +5,10 @@ import { loadVaultAccess } from "../../../../provider/vault/client/connect";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import type { AwsApi } from "../../../../provider/aws/api/calls";
-import { confirmName, printRestoreEvent } from "../restore/command";
-import type { RestoreEvent } from "../restore/restore";
+import { printThrough } from "../events";
+import { confirmName } from "../restore/command";
 import { runSnapshotAction, withStore, type ActionResult } from "../run";
-import { readVaultTarget, toSnapshotLocation, type RestoreFlags } from "../settings";
+import { readVaultTarget, type RestoreFlags, type SnapshotChoice, toSnapshotLocation } from "../settings";
 import { connectToRegion } from "./aws";
 import { openGroup } from "./group";
 import { readProgress } from "./observe-group";
@@ -22,10 +22,6 @@ export interface RebuildFlags extends Omit<RestoreFlags, "forceShamir" | "tokenF
     readonly groupRegion?: string;
     readonly discard?: string;
 }
-
-type SnapshotChoice =
-    | { readonly file: string }
-    | { readonly name: string; readonly bucket: string; readonly cluster: string };
 
 export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Promise<void> {
     await runSnapshotAction(flags, async (report) => {
@@ -70,20 +66,10 @@ export async function rebuild(choice: SnapshotChoice, flags: RebuildFlags): Prom
                 text: formatResult(group.name, source.location, result),
             };
         };
-        const destination = {
-            vault: target,
-            report: (event: RestoreEvent): void => {
-                printRestoreEvent(report, event);
-            },
-        };
+        const destination = { vault: target, report: printThrough(report) };
         if ("file" in choice) return rebuildFrom(await openSnapshotFile(choice.file, destination));
-        const region = flags.region ?? flags.groupRegion;
-        const bucketFlags = {
-            ...flags,
-            bucket: choice.bucket,
-            cluster: choice.cluster,
-            ...(region !== undefined && { region }),
-        };
+        const { bucket, cluster } = choice;
+        const bucketFlags = { ...flags, bucket, cluster, region: flags.region ?? flags.groupRegion };
         const name = await resolveName(aws, group.name, choice.name);
         return withStore(bucketFlags, async (store) => {
             const snapshot = await findSnapshot(store, toSnapshotLocation(bucketFlags), name);

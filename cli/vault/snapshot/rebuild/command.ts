@@ -1,7 +1,7 @@
 /** Defines `portcullis snapshot rebuild`, which replaces the nodes of a VaultCluster with ones that have a snapshot. */
 import { Command } from "commander";
 import { withExamples } from "../../../shared/help";
-import { addBucketOptions, addVaultOptions, withRestoreExitCodes } from "../command";
+import { addBucketOptions, addVaultOptions, chooseSnapshot, withRestoreExitCodes } from "../command";
 import type { RebuildFlags } from "./action";
 
 export function rebuildCommand(): Command {
@@ -26,15 +26,9 @@ export function rebuildCommand(): Command {
         .option("--confirm <group>", "name of the group (default: prompt)");
     addVaultOptions(addBucketOptions(command, false)).action(
         async (name: string | undefined, flags: RebuildFlags) => {
-            const { bucket, cluster, file } = flags;
+            const choice = chooseSnapshot(command, name, flags);
             // The clients for AWS and Vault are large, so they are loaded only when the command runs.
-            if (name === undefined && file !== undefined)
-                return (await import("./action.js")).rebuild({ file }, flags);
-            if (name !== undefined && file === undefined && bucket !== undefined && cluster !== undefined)
-                return (await import("./action.js")).rebuild({ name, bucket, cluster }, flags);
-            command.error(
-                "error: give either --file <file>, or a snapshot's name with --bucket and --cluster",
-            );
+            return (await import("./action.js")).rebuild(choice, flags);
         },
     );
     return withExamples(

@@ -1,9 +1,8 @@
 /** Opens the snapshot of a rebuild, from a bucket or a file. */
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
-import type { VaultTarget } from "../../../../provider/vault/client/client";
-import { verifySnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
+import type { SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { formatSize } from "../../../shared/terminal/report";
-import { restoreSnapshot, type RestoreEvent } from "../restore/restore";
+import { type RestoreOptions, restoreSnapshot, verifyWithProgress } from "../restore/restore";
 import { checkSnapshotFile, restoreFile } from "../restore/restore-file";
 import type { Source } from "./rebuild";
 
@@ -18,10 +17,7 @@ export interface DescribedSource extends Source {
     readonly description: string;
 }
 
-interface Destination {
-    readonly vault: VaultTarget;
-    readonly report: (event: RestoreEvent) => void;
-}
+type Destination = Pick<RestoreOptions, "vault" | "report">;
 
 export function openStoredSnapshot(
     store: ObjectStore,
@@ -36,13 +32,7 @@ export function openStoredSnapshot(
         serverVersion,
         location: snapshot.key,
         description: `the snapshot ${id} of ${cluster}: ${savedAt}, ${formatSize(size)}`,
-        async verify() {
-            let bytes = 0;
-            const { sealKey } = await verifySnapshot(store, snapshot, (chunk) => {
-                destination.report({ event: "reading", bytes: (bytes += chunk.length), of: size });
-            });
-            return sealKey;
-        },
+        verify: async () => (await verifyWithProgress({ ...destination, store, snapshot })).sealKey,
         async restore(token) {
             await restoreSnapshot({ ...destination, token, store, snapshot });
         },

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { isPermanentFailure } from "../../../../provider/shared/https/failure";
+import { closeAfter } from "../../../../provider/vault/client/calls";
 import {
     createVaultClient,
     type ClientIdentity,
@@ -14,17 +15,13 @@ import { VaultUnreachable, VaultRefusal } from "../../../../provider/vault/clien
 import { readLeader, readSealStatus } from "../../../../provider/vault/client/node-status";
 import { isLoginRejected, signIn, signOut } from "../../../../provider/vault/client/session";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
+import { listRaftServers } from "../restore/target-cluster";
 import type { Vault } from "./rebuild";
 import { TEMPORARY_SHARES, type Answer } from "./situation";
 
 const initSchema = z.object({ root_token: z.string().min(1) });
 /** A node says that the key is missing only once it has read the whole body. */
 const missingKeySchema = z.object({ errors: z.tuple([z.string().includes("'key'")]) });
-const raftSchema = z.object({
-    data: z.object({
-        config: z.object({ servers: z.array(z.object({ node_id: z.string(), voter: z.boolean() })) }),
-    }),
-});
 
 const PROBE_OPTIONS = { retryWindowMs: 0, timeoutMs: 10_000 };
 const PARALLEL_PROBES = 10;
@@ -36,7 +33,7 @@ const MAX_PIECES = 64;
 
 /** @param identity an administrator's certificate, with which the voters are listed */
 export function openVault(target: VaultTarget, identity: ClientIdentity | undefined): Vault {
-    const probeOnce = () => withServer(createVaultClient(target, undefined, PROBE_OPTIONS), askNode);
+    const probeOnce = () => closeAfter(createVaultClient(target, undefined, PROBE_OPTIONS), askNode);
     return {
         async probe(connections) {
             const answers: Answer[] = [];
@@ -50,12 +47,12 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
             return answers;
         },
         estimateUploadMs: (size) =>
-            withServer(createVaultClient(target, undefined, { retryWindowMs: 0 }), (server) =>
+            closeAfter(createVaultClient(target, undefined, { retryWindowMs: 0 }), (server) =>
                 measureLink(server, size),
             ),
         async initialise() {
             const body = { recovery_shares: TEMPORARY_SHARES, recovery_threshold: TEMPORARY_SHARES };
-            const { data } = await withServer(createVaultClient(target, undefined), (server) =>
+            const { data } = await closeAfter(createVaultClient(target, undefined), (server) =>
                 server.call("POST", "sys/init", initSchema, { body, atMostOnce: true }),
             );
             const deadline = Date.now() + STARTUP_TIMEOUT_MS;
@@ -69,7 +66,7 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
                 "Check the node's log for why it cannot use its seal key. Then run the same command again.",
             );
         },
-        listVoters: async () => identity && withServer(createVaultClient(target, identity), readVoters),
+        listVoters: async () => identity && closeAfter(createVaultClient(target, identity), readVoters),
     };
 }
 
@@ -132,18 +129,10 @@ async function measureLink(server: VaultServer, size: number): Promise<number | 
 async function readVoters(server: VaultServer): Promise<readonly string[] | undefined> {
     try {
         const session = await signIn(server, [undefined]);
-        const { data } = await server
-            .call("GET", "sys/storage/raft/configuration", raftSchema, { token: session.token })
-            .finally(() => signOut(session));
-        return data.data.config.servers.filter(({ voter }) => voter).map(({ node_id: id }) => id);
+        const servers = await listRaftServers(session).finally(() => signOut(session));
+        return servers.filter(({ voter }) => voter).map(({ node_id: id }) => id);
     } catch (error) {
         if (isLoginRejected(error)) return undefined;
         throw error;
     }
-}
-
-function withServer<T>(server: VaultServer, work: (server: VaultServer) => Promise<T>): Promise<T> {
-    return work(server).finally(() => {
-        server.close();
-    });
 }

@@ -1,13 +1,14 @@
 /** Implements `portcullis snapshot restore`: asks for confirmation, restores a Vault snapshot, and prints the result. */
 import { escapeControls } from "../../../../provider/shared/text/escape-controls";
+import { printThrough } from "../events";
 import { requireUnsealed } from "./health";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
-import { restoreSnapshot, type RestoreEvent } from "./restore";
+import { restoreSnapshot } from "./restore";
 import { checkSnapshotFile, restoreFile } from "./restore-file";
 import { describeOrigin } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { ask } from "../../../shared/terminal/questions";
-import { formatSize, type Reporter } from "../../../shared/terminal/report";
+import { formatSize } from "../../../shared/terminal/report";
 import { runSnapshotAction, withStore } from "../run";
 import { readVaultTarget, readVaultToken, toSnapshotLocation } from "../settings";
 import type { BucketFlags, RestoreFlags } from "../settings";
@@ -30,15 +31,9 @@ export async function restore(snapshotName: string, flags: RestoreFlags & Bucket
                     "Check bucket, prefix, cluster and address, and run this again with the name of the snapshot's cluster.",
                 );
             }
-            const { address, durationMs } = await trackRestore(report, (onEvent) =>
-                restoreSnapshot({
-                    vault,
-                    token,
-                    store,
-                    snapshot,
-                    forceShamir: flags.forceShamir,
-                    report: onEvent,
-                }),
+            const options = { vault, token, forceShamir: flags.forceShamir, report: printThrough(report) };
+            const { address, durationMs } = await timeRestore(() =>
+                restoreSnapshot({ ...options, store, snapshot }),
             );
             return {
                 json: { ...RESTORED, restored: key, address, durationMs, manifest },
@@ -68,9 +63,8 @@ export async function restoreFromFile(path: string, flags: RestoreFlags): Promis
                 "Check the address, and run this again with that cluster's name.",
             );
         }
-        const { address, durationMs } = await trackRestore(report, (onEvent) =>
-            restoreFile({ vault, token, file, forceShamir: flags.forceShamir, report: onEvent }),
-        );
+        const options = { vault, token, file, forceShamir: flags.forceShamir, report: printThrough(report) };
+        const { address, durationMs } = await timeRestore(() => restoreFile(options));
         return {
             json: { ...RESTORED, restored: path, address, durationMs, size, sha256, index },
             text: formatSummary(path, address, "the snapshot"),
@@ -78,15 +72,9 @@ export async function restoreFromFile(path: string, flags: RestoreFlags): Promis
     });
 }
 
-/** Runs a restore, prints its progress, and adds the duration to its result. */
-async function trackRestore(
-    report: Reporter,
-    work: (onEvent: (event: RestoreEvent) => void) => Promise<string>,
-): Promise<{ readonly address: string; readonly durationMs: number }> {
+async function timeRestore(work: () => Promise<string>): Promise<{ address: string; durationMs: number }> {
     const started = performance.now();
-    const address = await work((event) => {
-        printRestoreEvent(report, event);
-    });
+    const address = await work();
     return { address, durationMs: Math.round(performance.now() - started) };
 }
 
@@ -109,36 +97,4 @@ function formatSummary(name: string, address: string, savedAt: string): string {
         "since then is valid again: revoke and rotate it again.\n" +
         "If a stack manages this server, run `pulumi up --refresh`, and then `portcullis status --live`, which finds the groups and roles that have come back.\n"
     );
-}
-
-export function printRestoreEvent(report: Reporter, event: RestoreEvent): void {
-    switch (event.event) {
-        case "active-node":
-            report.log(event, `The active node is at ${event.address}.`);
-            return;
-        case "reading":
-            report.progress(event, `read ${formatSize(event.bytes)} of ${formatSize(event.of)}`);
-            return;
-        case "whole":
-            report.log(event, "The snapshot is complete and matches its manifest. Sending it.");
-            return;
-        case "keys-not-compared":
-            report.log(
-                event,
-                "The seal key was not compared, as the token lacks permission to read a snapshot of the server. Check that the server and the snapshot use the same seal key. Otherwise the restored data still depends on the snapshot's key.",
-            );
-            return;
-        case "restoring":
-            report.progress(event, `sent ${formatSize(event.bytes)} of ${formatSize(event.of)}`);
-            return;
-        case "forcing":
-            report.log(
-                event,
-                "The server's unseal keys differ from the snapshot's. Sending the snapshot again, by force.",
-            );
-            return;
-        case "taken":
-            report.log(event, "The server accepted the snapshot. Waiting for it to be applied.");
-            return;
-    }
 }

@@ -1,4 +1,5 @@
 /** Checks that a server is initialised and unsealed, so that it can restore a snapshot. */
+import { closeAfter } from "../../../../provider/vault/client/calls";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
 import { readHealth, type Health } from "../../../../provider/vault/client/node-status";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
@@ -10,10 +11,9 @@ const MAX_ATTEMPTS = 30;
 export async function requireUnsealed(vault: VaultTarget): Promise<Health> {
     let sawInitialisedNode = false;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
-        const server = createVaultClient(vault, undefined);
-        const health = await readHealth(server, { retryWindowMs: 5_000 }).finally(() => {
-            server.close();
-        });
+        const health = await closeAfter(createVaultClient(vault, undefined), (server) =>
+            readHealth(server, { retryWindowMs: 5_000 }),
+        );
         if (health.initialized && !health.sealed) return health;
         sawInitialisedNode ||= health.initialized;
     }

@@ -1,6 +1,7 @@
 /** Decides whether a server has applied a snapshot, for every command that restores one (docs/adr/0094). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { PortcullisError } from "../../../../provider/shared/errors";
+import { closeAfter } from "../../../../provider/vault/client/calls";
 import { createVaultClient } from "../../../../provider/vault/client/client";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
@@ -49,11 +50,7 @@ export async function uploadAndConfirm(node: ActiveNode, options: UploadOptions)
 /** Asks the node itself, because a sealed cluster has no active node to connect to. */
 async function isSealed({ target }: ActiveNode): Promise<boolean> {
     const server = createVaultClient(target, undefined, { retryWindowMs: 0 });
-    try {
-        return (await readSealStatus(server)).sealed;
-    } finally {
-        server.close();
-    }
+    return (await closeAfter(server, readSealStatus)).sealed;
 }
 
 /** Errors are retried, because the server restarts its services while it applies a snapshot. */

@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { getSystemCode } from "../../../../provider/shared/error-code";
-import type { VaultTarget } from "../../../../provider/vault/client/client";
+import { closeAfter } from "../../../../provider/vault/client/calls";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
 import { checkArchive, type ArchiveInfo } from "../../../../provider/vault/snapshot/archive/archive";
@@ -11,7 +11,7 @@ import { requireSingleNode } from "./target-cluster";
 import { uploadAndConfirm } from "./outcome";
 import { RAFT_SNAPSHOT_PATH } from "../../../../provider/vault/snapshot/raft-call";
 import { invalidSettingError, SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
-import type { RestoreEvent } from "./restore";
+import type { RestoreOptions } from "./restore";
 import { isKmsKey, requireSameKey } from "./seal-key";
 import { StateReader, type StateInfo } from "./state-reader";
 import { verifyChunks } from "../../../../workloads/vault/snapshot-jobs/verify";
@@ -21,14 +21,9 @@ export interface SnapshotFile extends ArchiveInfo, StateInfo {
     readonly path: string;
 }
 
-export interface RestoreFileOptions {
-    readonly vault: VaultTarget;
-    /** A token that may read and update `sys/storage/raft/snapshot`. */
-    readonly token: string;
+/** The token must also be able to read `sys/storage/raft/snapshot`. */
+export interface RestoreFileOptions extends Omit<RestoreOptions, "store" | "snapshot"> {
     readonly file: SnapshotFile;
-    /** Whether to force the restore of a Shamir-sealed snapshot if the server has different unseal keys. */
-    readonly forceShamir?: boolean | undefined;
-    readonly report: (event: RestoreEvent) => void;
 }
 
 /** @throws PortcullisError `InvalidConfiguration` if the file cannot be read, or is not a complete snapshot */
@@ -76,8 +71,7 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
  */
 export async function restoreFile(options: RestoreFileOptions): Promise<string> {
     const { vault, token, file, report } = options;
-    const node = await connectToActiveNode(vault);
-    try {
+    return closeAfter(await connectToActiveNode(vault), async (node) => {
         const { address } = node.target;
         report({ event: "active-node", address });
         const serverInfo = await inspectServer(node, token);
@@ -90,9 +84,7 @@ export async function restoreFile(options: RestoreFileOptions): Promise<string> 
             requireSameKey(serverInfo.sealKey, file.sealKey);
         await uploadFile(node, options);
         return address;
-    } finally {
-        node.close();
-    }
+    });
 }
 
 /** Takes a snapshot of the server, and keeps only what identifies its cluster and its seal. */

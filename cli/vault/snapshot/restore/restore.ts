@@ -1,8 +1,10 @@
 /** Restores a Vault snapshot from the bucket, after comparing its cluster and seal key with those of the server. */
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
+import { closeAfter } from "../../../../provider/vault/client/calls";
 import type { VaultTarget } from "../../../../provider/vault/client/client";
 import { readHealth } from "../../../../provider/vault/client/node-status";
 import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
+import type { StateListener } from "../../../../provider/vault/snapshot/archive/archive";
 import { requireSameClusterOrSingleNode } from "./target-cluster";
 import { uploadAndConfirm } from "./outcome";
 import type { UploadEvent } from "./upload";
@@ -41,15 +43,12 @@ export type RestoreEvent =
  */
 export async function restoreSnapshot(options: RestoreOptions): Promise<string> {
     await requireUnsealed(options.vault);
-    const node = await connectToActiveNode(options.vault);
-    try {
+    return closeAfter(await connectToActiveNode(options.vault), async (node) => {
         const { address } = node.target;
         options.report({ event: "active-node", address });
         await restoreOnNode(node, options);
         return address;
-    } finally {
-        node.close();
-    }
+    });
 }
 
 async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise<void> {
@@ -63,7 +62,8 @@ async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise
         isVerified = true;
     };
     // Older manifests lack the seal key's id.
-    const sealKey = manifest.sealKey ?? (await readSealKey(options, onVerified));
+    const sealKey = manifest.sealKey ?? (await verifyWithProgress(options)).sealKey;
+    if (manifest.sealKey === undefined) onVerified();
     // The cluster's own snapshot may predate a change of its key. The server then opens it with the former key, and
     // wraps it with the current one. `checkSealKey` is false if the server's key is unreadable.
     const isSameCluster = clusterId === manifest.clusterId;
@@ -75,15 +75,15 @@ async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise
     await uploadAndConfirm(node, { token, size: manifest.size, read, forceShamir, report });
 }
 
+interface Verification extends Pick<RestoreOptions, "store" | "snapshot"> {
+    readonly report: (event: Extract<RestoreEvent, { event: "reading" }>) => void;
+}
+
 /** @throws SnapshotRefused, StoreFailed */
-async function readSealKey(
-    { store, snapshot, report }: RestoreOptions,
-    onVerified: () => void,
-): Promise<string | undefined> {
-    let bytesRead = 0;
-    const { sealKey } = await verifySnapshot(store, snapshot, (chunk) => {
-        report({ event: "reading", bytes: (bytesRead += chunk.length), of: snapshot.manifest.size });
-    });
-    onVerified();
-    return sealKey;
+export function verifyWithProgress({ store, snapshot, report }: Verification, onState?: StateListener) {
+    let bytes = 0;
+    const onChunk = (chunk: Uint8Array): void => {
+        report({ event: "reading", bytes: (bytes += chunk.length), of: snapshot.manifest.size });
+    };
+    return verifySnapshot(store, snapshot, onChunk, onState);
 }

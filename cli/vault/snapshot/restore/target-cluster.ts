@@ -3,15 +3,19 @@
  * original cluster's peers, so the active node might no longer be a member. Source: openbao/openbao#2455.
  */
 import { z } from "zod";
+import { get, type Session } from "../../../../provider/vault/client/calls";
 import type { VaultServer } from "../../../../provider/vault/client/client";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { readHealth } from "../../../../provider/vault/client/node-status";
 import type { Manifest } from "../../../../provider/vault/snapshot/manifest";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 
-const raftConfigSchema = z.object({
-    data: z.object({ config: z.object({ servers: z.array(z.object({ node_id: z.string() })) }) }),
-});
+const serverSchema = z.object({ node_id: z.string(), voter: z.boolean().default(false) });
+const raftSchema = z.object({ data: z.object({ config: z.object({ servers: z.array(serverSchema) }) }) });
+
+export async function listRaftServers(session: Session): Promise<z.output<typeof serverSchema>[]> {
+    return (await get(session, "sys/storage/raft/configuration", raftSchema)).data.config.servers;
+}
 
 /** Checks that the target is the snapshot's own cluster, or a single node. `server` must be the active node. */
 export async function requireSameClusterOrSingleNode(
@@ -34,10 +38,7 @@ export async function requireSingleNode(
     snapshotName: string,
 ): Promise<void> {
     try {
-        const { data } = await server.call("GET", "sys/storage/raft/configuration", raftConfigSchema, {
-            token,
-        });
-        const { length: nodeCount } = data.data.config.servers;
+        const { length: nodeCount } = await listRaftServers({ server, token });
         if (nodeCount === 1) return;
         throw new SnapshotRefused(
             `The snapshot ${snapshotName} is from another cluster, and this one has ${nodeCount} nodes: after a restore, its active node might no longer be a member. Nothing was sent.`,

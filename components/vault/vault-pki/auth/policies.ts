@@ -1,11 +1,8 @@
 /** Builds the HCL of the Vault ACL policies that VaultPki creates. */
+import type { PolicyRule } from "../../../../provider/vault/initialization/policies";
 import { canaryPath } from "../../../../provider/vault/snapshot/canary-path";
 
-export type Capability = "create" | "read" | "update" | "delete" | "list";
-
-interface Rule {
-    readonly path: string;
-    readonly capabilities: readonly Capability[];
+interface Rule extends PolicyRule {
     /** Whether the caller must request response wrapping, with a TTL of at most one day. */
     readonly wrapped?: boolean;
 }
