@@ -22,7 +22,7 @@ export const secretKeyField = textField(
     'Invalid key in a secret. Use letters, digits, "-", "_" and ".".',
 );
 
-const INVALID_LABEL = "Invalid label. Use at most 63 letters, digits, hyphens, dots and underscores.";
+export const INVALID_LABEL = "Invalid label. Use at most 63 letters, digits, hyphens, dots and underscores.";
 
 export const labelsField = mapOf(
     textField(isLabelKey, INVALID_LABEL),

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesObject } from "../api/object";
 import type { ServiceAccountName } from "../../shared/iam-policies";
 import type { LetsEncryptArgs } from "./args";
-import { encodeCaBundle, mapInput } from "./inputs";
+import { buildIssuerObject, encodeCaBundle, mapInput } from "./inputs";
 import type { CertManagerSettings } from "./cert-manager-settings";
 
 export type ResolvedAcmeArgs = pulumi.Unwrap<LetsEncryptArgs>;
@@ -51,29 +51,24 @@ export function buildAcmeIssuer(
         role: irsa.roleArn,
         auth: { kubernetes: { serviceAccountRef: { name: irsa.serviceAccount } } },
     };
-    return {
-        apiVersion: "cert-manager.io/v1",
-        kind: namespace === undefined ? "ClusterIssuer" : "Issuer",
-        metadata: { name, ...(namespace !== undefined && { namespace }) },
-        spec: {
-            acme: {
-                server: server ?? SERVERS[environment],
-                ...(server !== undefined &&
-                    caBundle !== undefined && { caBundle: mapInput(caBundle, encodeCaBundle) }),
-                email,
-                ...(args.profile !== undefined && { profile: args.profile }),
-                privateKeySecretRef: { name: `${name}-account-key` },
-                solvers: [
-                    {
-                        selector: { dnsZones: zones },
-                        // Naming the hosted zone means that cert-manager needs no permission to list zones.
-                        dns01: {
-                            ...(followCnames === true && { cnameStrategy: "Follow" }),
-                            route53: { hostedZoneID: hostedZoneId, region, ...roleAuth },
-                        },
+    return buildIssuerObject(name, namespace, {
+        acme: {
+            server: server ?? SERVERS[environment],
+            ...(server !== undefined &&
+                caBundle !== undefined && { caBundle: mapInput(caBundle, encodeCaBundle) }),
+            email,
+            ...(args.profile !== undefined && { profile: args.profile }),
+            privateKeySecretRef: { name: `${name}-account-key` },
+            solvers: [
+                {
+                    selector: { dnsZones: zones },
+                    // Naming the hosted zone means that cert-manager needs no permission to list zones.
+                    dns01: {
+                        ...(followCnames === true && { cnameStrategy: "Follow" }),
+                        route53: { hostedZoneID: hostedZoneId, region, ...roleAuth },
                     },
-                ],
-            },
+                },
+            ],
         },
-    };
+    });
 }

@@ -124,12 +124,8 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         this.dnsSubject = pulumi.output(
             account && `system:serviceaccount:${account.namespace}:${account.name}`,
         );
-        this.registerOutputs({
-            issuers: this.issuers,
-            namespace: this.namespace,
-            dnsRoleArn: this.dnsRoleArn,
-            dnsSubject: this.dnsSubject,
-        });
+        const { issuers: handles, namespace, dnsRoleArn, dnsSubject } = this;
+        this.registerOutputs({ issuers: handles, namespace, dnsRoleArn, dnsSubject });
     }
 
     /** Waits until cert-manager is declared. Pulumi awaits this method before it lists children for a `dependsOn`. */
@@ -213,12 +209,15 @@ function declareAlerts(
     alerts: AlertRuleArgs,
 ): void {
     const { name, manager, parent, gate } = context;
-    const ruleMetadata = { name: `${name}-issuers`, namespace: manager.namespace };
     const groups = buildIssuerAlerts(monitoredIssuers, alerts);
-    const { metadata, spec } = buildPrometheusRule(ruleMetadata, alerts, groups);
+    const rule = buildPrometheusRule(
+        { name: `${name}-issuers`, namespace: manager.namespace },
+        alerts,
+        groups,
+    );
     new (kubernetes("apiextensions/customResource").CustomResource)(
         `${name}-alerts`,
-        { apiVersion: "monitoring.coreos.com/v1", kind: "PrometheusRule", metadata, spec: gate(spec) },
+        { ...rule, spec: gate(rule.spec) },
         { parent, dependsOn: dependOnInstallation(context) },
     );
 }

@@ -12,7 +12,7 @@ import { getDnsServiceAccount } from "./acme";
 import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
-import { createRole } from "../../shared/iam-role";
+import { createRole, createRolePolicy } from "../../shared/iam-role";
 import type { WorkloadRole } from "../role-gains";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
@@ -105,7 +105,7 @@ function createDnsRole(
     args: LetsEncryptArgs,
     trustPolicy: pulumi.Output<PolicyDocument>,
 ): DnsIdentity & { readonly roleArn: pulumi.Output<string> } {
-    const { name, parent, permissionsBoundary } = context;
+    const { parent, permissionsBoundary } = context;
     const role = createRole(aws, context, "dns-role", {
         description: "cert-manager: proofs by DNS in one hosted zone",
         trustPolicy,
@@ -114,13 +114,7 @@ function createDnsRole(
     const { getPartitionOutput } = aws("getPartition");
     const policy = pulumi
         .all([getPartitionOutput({}, { parent }), args.hostedZoneId])
-        .apply(([{ partition }, hostedZoneId]) =>
-            JSON.stringify(buildDnsPolicy(partition, { ...args, hostedZoneId })),
-        );
-    const rolePolicy = new (aws("iam/rolePolicy").RolePolicy)(
-        `${name}-dns-policy`,
-        { role: role.name, policy },
-        { parent },
-    );
+        .apply(([{ partition }, hostedZoneId]) => buildDnsPolicy(partition, { ...args, hostedZoneId }));
+    const rolePolicy = createRolePolicy(aws, context, "dns-policy", role, policy);
     return { roleArn: role.arn, dependencies: [rolePolicy], own: { trustPolicy } };
 }

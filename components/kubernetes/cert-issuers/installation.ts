@@ -1,8 +1,8 @@
 /** Installs cert-manager as a Helm release, or renders its chart if the provider only writes files (docs/adr/0036). */
 import type { Release } from "@pulumi/kubernetes/helm/v3/release";
 import * as pulumi from "@pulumi/pulumi";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import { refuseArgument } from "../../shared/guard";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { DeployedContext } from "../../shared/labels";
 import type { BaseContext, Installation } from "./context";
@@ -77,35 +77,26 @@ function isUnretainedRelease({ type, suffix }: DeployedChild): boolean {
 }
 
 /** Rejects switching to rendering while a release is deployed: the provider would uninstall it from the cluster. */
-async function rejectSwitchToRendering({ kind, name, guard, readChildren }: BaseContext): Promise<void> {
-    const release = (await readChildren()).find(isUnretainedRelease);
+async function rejectSwitchToRendering(context: BaseContext): Promise<void> {
+    const release = (await context.readChildren()).find(isUnretainedRelease);
     if (release === undefined) return;
-    await guard(() => {
-        const reason = `The provider renders to a directory, but this stack has installed cert-manager in a cluster, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, then remove ${spellArgument("retainRelease")}: cert-manager stays installed, and is rendered from then on. If that cluster is gone, run \`pulumi state delete --target-dependents ${shellQuote(release.urn)}\`.`;
-        throw invalidArgsError(kind, name, [{ property: "certManager", reason }]);
-    });
+    const reason = `The provider renders to a directory, but this stack has installed cert-manager in a cluster, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, then remove ${spellArgument("retainRelease")}: cert-manager stays installed, and is rendered from then on. If that cluster is gone, run \`pulumi state delete --target-dependents ${shellQuote(release.urn)}\`.`;
+    await refuseArgument(context, "certManager", reason);
 }
 
 /** Rejects changes that would uninstall the deployed release, which would stop all certificate renewals. */
 export async function rejectReleaseRemoval(
-    { kind, name, guard, readChildren }: DeployedContext,
+    context: DeployedContext,
     { chart, namespace }: CertManagerSettings,
 ): Promise<void> {
-    const release = (await readChildren()).find(isUnretainedRelease);
+    const release = (await context.readChildren()).find(isUnretainedRelease);
     const deployedNamespace = release?.outputs.namespace;
     if (typeof deployedNamespace !== "string" || (chart !== undefined && deployedNamespace === namespace))
         return;
-    const failure =
-        chart === undefined
-            ? {
-                  property: "certManager.existingVersion",
-                  reason: `This stack has installed cert-manager, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, and then set ${spellArgument("existingVersion")}.`,
-              }
-            : {
-                  property: "certManager.namespace",
-                  reason: `cert-manager is installed in "${deployedNamespace}". Helm cannot move a release, and its CRDs would block a second installation. Keep the namespace "${deployedNamespace}".`,
-              };
-    await guard(() => {
-        throw invalidArgsError(kind, name, [failure]);
-    });
+    if (chart === undefined) {
+        const reason = `This stack has installed cert-manager, and the update would uninstall it. Deploy once with the chart and ${nameArgument("certManager", `{ ${spellArgument("retainRelease")}: true }`)}, and then set ${spellArgument("existingVersion")}.`;
+        return refuseArgument(context, "certManager.existingVersion", reason);
+    }
+    const reason = `cert-manager is installed in "${deployedNamespace}". Helm cannot move a release, and its CRDs would block a second installation. Keep the namespace "${deployedNamespace}".`;
+    return refuseArgument(context, "certManager.namespace", reason);
 }

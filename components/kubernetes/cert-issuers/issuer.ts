@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { refuseArgument } from "../../shared/guard";
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { inform, warn } from "../../shared/warn";
 import {
@@ -152,11 +152,8 @@ async function requireReady(
     if (deployedIssuer === undefined || wasReady) return;
     // The cast is safe: `declareIssuer` declares `status`.
     const { status } = issuer as pulumi.CustomResource & { readonly status: pulumi.Output<unknown> };
-    const isIssuerReady = await valueIfKnown(status.apply(isReady));
-    await context.guard(() => {
-        if (isIssuerReady !== false) return;
-        const command = formatDescribeCommand({ kind, name, namespace });
-        const reason = `The ${kind} "${name}" was not ready when Pulumi last read it: \`${command}\` says why. Once it is ready, run \`pulumi up --refresh\`. To deploy without waiting, set ${nameArgument("waitForReady", "false")}.`;
-        throw invalidArgsError(context.kind, context.name, [{ property: "waitForReady", reason }]);
-    });
+    if ((await valueIfKnown(status.apply(isReady))) !== false) return;
+    const command = formatDescribeCommand({ kind, name, namespace });
+    const reason = `The ${kind} "${name}" was not ready when Pulumi last read it: \`${command}\` says why. Once it is ready, run \`pulumi up --refresh\`. To deploy without waiting, set ${nameArgument("waitForReady", "false")}.`;
+    await refuseArgument(context, "waitForReady", reason);
 }

@@ -146,10 +146,8 @@ function checkJwtNamespaces({ vault, certManager }: Values, refuse: Refuse): voi
 }
 
 /** Lists the arguments with which an Issuer would use the controller's own permissions on AWS. */
-export function listAmbientIssuers({
-    letsEncrypt,
-    vault,
-}: Pick<IssuersArgs, "letsEncrypt" | "vault">): string[] {
+export function listAmbientIssuers(args: Pick<IssuersArgs, "letsEncrypt" | "vault">): string[] {
+    const { letsEncrypt, vault } = args;
     const properties = knownEntries(vault)
         .filter(
             ([, { auth, namespace }]) =>

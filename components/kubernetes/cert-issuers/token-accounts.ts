@@ -107,10 +107,7 @@ function declareAccount(
     const { name, namespace, isExisting } = tokenAccount;
     // `manager` has cert-manager's settings. `gate` delays an input until the arguments have been validated.
     const { manager, parent, gate } = context;
-    const buildOptions = (
-        childSuffix: string,
-        ...dependencies: pulumi.Resource[]
-    ): pulumi.CustomResourceOptions => ({
+    const buildOptions = (childSuffix: string, ...dependencies: pulumi.Resource[]) => ({
         parent,
         dependsOn: dependOnInstallation(context, dependencies),
         aliases: getAliases(childSuffix),

@@ -3,7 +3,7 @@ import { inheritNamespace } from "../../vault/namespaces";
 import type { KubernetesObject } from "../api/object";
 import { formatServer } from "../api/vault-paths";
 import type { VaultAuthArgs, VaultIssuerArgs } from "./args";
-import { encodeCaBundle, mapInput } from "./inputs";
+import { buildIssuerObject, encodeCaBundle, mapInput } from "./inputs";
 import type { VaultIssuerSettings } from "./vault-schema";
 
 /** Returns the name of the service account for the auth method, if it needs one. */
@@ -24,39 +24,25 @@ export function buildVaultIssuer(
 ): KubernetesObject {
     const { namespace, address, path, caBundle, caBundleSecretRef, serverName, auth } = args;
     const vaultNamespace = args.vaultNamespace ?? inheritNamespace([given.auth], given.path);
-    return {
-        apiVersion: "cert-manager.io/v1",
-        kind: namespace === undefined ? "ClusterIssuer" : "Issuer",
-        metadata: { name, ...(namespace !== undefined && { namespace }) },
-        spec: {
-            vault: {
-                server: mapInput(address, formatServer),
-                path,
-                ...(serverName !== undefined && { serverName }),
-                ...(vaultNamespace !== undefined && { namespace: vaultNamespace }),
-                ...(caBundle !== undefined && { caBundle: mapInput(caBundle, encodeCaBundle) }),
-                ...(caBundleSecretRef !== undefined && { caBundleSecretRef }),
-                auth: buildAuthSpec(auth),
-            },
+    return buildIssuerObject(name, namespace, {
+        vault: {
+            server: mapInput(address, formatServer),
+            path,
+            ...(serverName !== undefined && { serverName }),
+            ...(vaultNamespace !== undefined && { namespace: vaultNamespace }),
+            ...(caBundle !== undefined && { caBundle: mapInput(caBundle, encodeCaBundle) }),
+            ...(caBundleSecretRef !== undefined && { caBundleSecretRef }),
+            auth: buildAuthSpec(auth),
         },
-    };
+    });
 }
 
 function buildAuthSpec(auth: VaultIssuerSettings["auth"]): object {
     if ("jwt" in auth) {
         // cert-manager has no JWT method, but its Kubernetes method sends the same request. It always adds audiences of
         // its own, and Vault accepts a token if any one matches.
-        const { mount, role, audience } = auth.jwt;
-        return {
-            kubernetes: {
-                mountPath: mapInput(mount, (path) => `/v1/auth/${path}`),
-                role,
-                serviceAccountRef: {
-                    name: getVaultServiceAccount(auth),
-                    audiences: [audience],
-                },
-            },
-        };
+        const { mount, role, serviceAccount, audience } = auth.jwt;
+        return buildAuthSpec({ kubernetes: { mount, role, serviceAccount, audiences: [audience] } });
     }
     if ("appRole" in auth) {
         const { mount, roleId, secretRef } = auth.appRole;

@@ -1,12 +1,5 @@
 /** Builds the Prometheus alert rules of GatewayTls from cert-manager's certificate metrics. */
-import type { KubernetesObject } from "../api/object";
-import {
-    buildPrometheusRule,
-    selectSeries,
-    resolveSeverities,
-    type AlertGroup,
-    type AlertRuleArgs,
-} from "../alerts";
+import { selectSeries, resolveSeverities, type AlertGroup, type AlertRuleArgs } from "../alerts";
 import type { MonitoredCertificate } from "./certificates";
 import type { CommonSettings } from "./manifests";
 
@@ -15,21 +8,6 @@ import type { CommonSettings } from "./manifests";
  * window has passed, and an urgent alert once only this fraction is left.
  */
 const WINDOW_FRACTION = 0.25;
-
-export function getAlertsName(gatewayName: string): string {
-    return `${gatewayName}-certificates`;
-}
-
-/** Builds the PrometheusRule, with one group of alerts for each certificate. */
-export function buildAlertsManifest(
-    settings: Omit<CommonSettings, "kind">,
-    certificates: readonly MonitoredCertificate[],
-    alerts: AlertRuleArgs,
-): KubernetesObject {
-    const { namespace, gatewayName, labels } = settings;
-    const groups = certificates.map((certificate) => buildCertificateAlerts(settings, certificate, alerts));
-    return buildPrometheusRule({ name: getAlertsName(gatewayName), namespace, labels }, alerts, groups);
-}
 
 /** Builds alerts that fire when a certificate is missing or not ready, is overdue for renewal, or expires soon. */
 export function buildCertificateAlerts(

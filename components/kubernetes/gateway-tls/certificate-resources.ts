@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { isDeferred } from "../../shared/arguments/type-guards";
+import { refuseArgument } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
 import { inform, warn } from "../../shared/warn";
@@ -120,21 +120,13 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
     const annotations = pulumi.output(
         waitDecision.then(({ isAnnotated }) => (isAnnotated ? WAIT_ANNOTATIONS : undefined)),
     );
-    const resource = declareObject(
-        context,
-        `certificate-${source.suffix}`,
-        "Certificate",
-        { metadata: { ...metadata, annotations }, spec },
-        {
-            // An empty alias means the resource's own URN, so it has no effect.
-            aliases: [
-                source.aliasSuffix.then((suffix) =>
-                    suffix ? { name: `${name}-certificate-${suffix}` } : {},
-                ),
-            ],
-            customTimeouts: toCustomTimeouts(args),
-        },
+    // An empty alias means the resource's own URN, so it has no effect.
+    const alias = source.aliasSuffix.then((suffix) =>
+        suffix ? { name: `${name}-certificate-${suffix}` } : {},
     );
+    const inputs = { metadata: { ...metadata, annotations }, spec };
+    const options = { aliases: [alias], customTimeouts: toCustomTimeouts(args) };
+    const resource = declareObject(context, `certificate-${source.suffix}`, "Certificate", inputs, options);
     const usable = waitDecision.then(async ({ isAnnotated, blocksGateway, object }) => {
         if (!isAnnotated || pulumi.runtime.isDryRun() || !(await isUnready(resource))) return;
         const problem = `The Certificate "${object.name}" was not ready when Pulumi last read it`;
@@ -144,9 +136,7 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
             return;
         }
         const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set ${nameArgument("waitForReady", "false")}.`;
-        await deployed.guard(() => {
-            throw invalidArgsError(deployed.kind, name, [{ property: "waitForReady", reason }]);
-        });
+        await refuseArgument(deployed, "waitForReady", reason);
     });
     return { resource, usable };
 }

@@ -1,5 +1,6 @@
 /** Applies defaults to the certificates that GatewayTls declares. */
 import type * as pulumi from "@pulumi/pulumi";
+import { ifKnown } from "../../shared/arguments/rules";
 import { needsCommonName, type Issuer } from "../api/issuer";
 import { certificateCovers } from "../api/names";
 import { getDefaultKey, isKeyTypeAssumed, KEY_SPECS, type KeySpec } from "../api/private-keys";
@@ -71,12 +72,12 @@ export function resolveDnsNames(
 /** Lists the secrets that cert-manager issues into (not those that the user fills), with their host names. */
 export function listMonitoredCertificates(
     hosts: readonly ServedHost[],
-    findExplicitDnsNames: (secretName: string) => string[] | undefined,
+    explicitDnsNames: Readonly<Record<string, string[] | undefined>>,
 ): readonly MonitoredCertificate[] {
     const managedHosts = hosts.filter(({ hasOwnCertificate }) => !hasOwnCertificate);
     return [...new Set(managedHosts.map(({ secretName }) => secretName))].map((secretName) => ({
         secretName,
-        hostNames: resolveDnsNames(secretName, { dnsNames: findExplicitDnsNames(secretName) }, hosts),
+        hostNames: resolveDnsNames(secretName, { dnsNames: ifKnown(explicitDnsNames, secretName) }, hosts),
     }));
 }
 

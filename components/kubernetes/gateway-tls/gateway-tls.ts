@@ -28,14 +28,13 @@ import {
     buildGateway,
     buildRedirect,
     buildRoute,
-    findTlsListener,
     listSecretNames,
     type ObjectInputs,
 } from "./inputs";
 import { findRenameWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
-import { groupRedirects } from "./routes";
+import { getRouteKind, groupRedirects } from "./routes";
 import { createGatewaySchema } from "./schema";
 import { Component } from "../../shared/component";
 
@@ -90,11 +89,9 @@ export class GatewayTls extends Component {
             ...new Set(hostNames),
         ]);
         this.registerOutputs({
+            ...this.collectOutputs(),
             // Keeps the program running, and the component unfinished, until the controller has answered.
             gatewayName: afterVerification(this.gatewayName),
-            namespace: this.namespace,
-            secretNames: this.secretNames,
-            hostNames: this.hostNames,
         });
     }
 }
@@ -179,12 +176,10 @@ function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): r
         const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });
         return { suffix, kind, inputs, resource };
     };
-    const routes = Object.entries(args.routes).map(([key, route]) => {
-        const kind = findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
-        return declare(`route-${key}`, kind, buildRoute(context, key, route));
-    });
     return [
-        ...routes,
+        ...Object.entries(args.routes).map(([key, route]) =>
+            declare(`route-${key}`, getRouteKind(args, route), buildRoute(context, key, route)),
+        ),
         ...groupRedirects(args).map((group) =>
             declare(`redirect-${group.suffix}`, "HTTPRoute", buildRedirect(context, group)),
         ),

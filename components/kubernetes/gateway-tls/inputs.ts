@@ -6,10 +6,10 @@ import * as pulumi from "@pulumi/pulumi";
 import type { InputGate } from "../../shared/guard";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
-import { buildRuleMetadata, type AlertRuleArgs } from "../alerts";
+import { addRoutingLabels, type AlertRuleArgs, buildRuleMetadata } from "../alerts";
 import { withoutDependencies } from "../../shared/output-dependencies";
-import { buildAlertsManifest, getAlertsName } from "./alerts";
-import type { CertificateArgs, GatewayTlsArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
+import { buildCertificateAlerts } from "./alerts";
+import type { CertificateArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";
 import { findKeyToKeep } from "./checks/certificate-changes";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
@@ -24,7 +24,7 @@ import {
     type RouteParent,
     type Spec,
 } from "./manifests";
-import type { RedirectGroup } from "./routes";
+import { findTlsListener, type RedirectGroup } from "./routes";
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -182,11 +182,6 @@ export function buildDeclaredCertificate(
     return buildCertificate(context, secretName, certificateArgs, hostnames);
 }
 
-/** Returns the route's listener if its protocol is "TLS" rather than "HTTPS". The route is then a TLSRoute. */
-export function findTlsListener({ listeners }: GatewayTlsArgs, route: RouteArgs): ListenerArgs | undefined {
-    return listeners.find(({ name, protocol }) => name === route.listener && protocol === "TLS");
-}
-
 export function buildRoute(
     context: InputContext,
     name: string,
@@ -223,10 +218,9 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
     const buildAlertMetadata = (labels: StringMap = {}) =>
         buildRuleMetadata({ name: "", labels }, alerts, alerts);
     const labels = gate(args.labels).apply((userLabels) => buildAlertMetadata(userLabels).labels);
-    const dnsNamesBySecret = Object.entries(args.certificates ?? {}).map(([secret, { dnsNames }]) => ({
-        secret,
-        dnsNames,
-    }));
+    const dnsNamesBySecret = Object.fromEntries(
+        Object.entries(args.certificates ?? {}).map(([secret, { dnsNames }]) => [secret, dnsNames]),
+    );
     const spec = gate({
         parent: getRouteParent(context),
         hosts: args.listeners.map((listener) => ({
@@ -235,15 +229,16 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
             hasOwnCertificate: !isManaged(listener),
         })),
         dnsNamesBySecret,
-    }).apply((resolved) => {
-        const findDnsNames = (secret: string) =>
-            resolved.dnsNamesBySecret.find((certificate) => certificate.secret === secret)?.dnsNames;
-        const monitored = listMonitoredCertificates(resolved.hosts, findDnsNames);
-        return buildAlertsManifest({ ...resolved.parent, labels: {} }, monitored, alerts).spec;
+    }).apply((resolved): Spec => {
+        const monitored = listMonitoredCertificates(resolved.hosts, resolved.dnsNamesBySecret);
+        const groups = monitored.map((certificate) =>
+            buildCertificateAlerts(resolved.parent, certificate, alerts),
+        );
+        return { groups: addRoutingLabels(groups, resolved.parent.namespace, alerts) };
     });
     return {
         metadata: {
-            name: gate(gatewayName).apply(getAlertsName),
+            name: gate(gatewayName).apply((gateway) => `${gateway}-certificates`),
             namespace: gate(args.namespace),
             labels: withoutDependencies(labels),
             annotations: gate(buildAlertMetadata().annotations),

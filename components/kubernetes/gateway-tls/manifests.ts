@@ -30,18 +30,8 @@ export function omitIfEmpty<Entries extends object>(entries: Entries | undefined
     return hasValue ? entries : undefined;
 }
 
-function buildMetadata(
-    { labels }: CommonSettings,
-    name: string,
-    namespace: string,
-    annotations: Readonly<Record<string, string>> = {},
-): Metadata {
-    return {
-        name,
-        namespace,
-        ...(omitIfEmpty(annotations) && { annotations }),
-        ...(omitIfEmpty(labels) && { labels }),
-    };
+function buildMetadata({ namespace, labels }: CommonSettings, name: string): Metadata {
+    return { name, namespace, ...(omitIfEmpty(labels) && { labels }) };
 }
 
 export interface GatewaySettings {
@@ -62,12 +52,11 @@ export function buildGatewayManifest(
     settings: GatewaySettings,
     annotations: Readonly<Record<string, string>>,
 ): KubernetesObject {
-    return {
-        apiVersion: `${GATEWAY_API}/v1`,
-        kind: common.kind,
-        metadata: buildMetadata(common, common.gatewayName, common.namespace, annotations),
-        spec: buildGatewaySpec(settings),
+    const metadata = {
+        ...buildMetadata(common, common.gatewayName),
+        ...(omitIfEmpty(annotations) && { annotations }),
     };
+    return { apiVersion: `${GATEWAY_API}/v1`, kind: common.kind, metadata, spec: buildGatewaySpec(settings) };
 }
 
 export function buildGatewaySpec(settings: GatewaySettings): Spec {
@@ -128,7 +117,7 @@ export function buildCertificateManifest(common: CommonSettings, certificate: Ce
     return {
         apiVersion: "cert-manager.io/v1",
         kind: "Certificate",
-        metadata: buildMetadata(common, certificate.secretName, common.namespace),
+        metadata: buildMetadata(common, certificate.secretName),
         spec: buildCertificateSpec(certificate),
     };
 }
@@ -161,23 +150,6 @@ function buildAttachedRouteSpec(
     return { parentRefs, ...(hostnames.length > 0 && { hostnames }), rules };
 }
 
-export function buildRouteManifest(
-    common: CommonSettings,
-    name: string,
-    route: ResolvedRouteArgs,
-    listeners: readonly Listener[],
-): KubernetesObject {
-    const tlsHost = listeners.find(
-        (listener) => listener.name === route.listener && listener.protocol === "TLS",
-    )?.hostname;
-    return {
-        apiVersion: `${GATEWAY_API}/v1`,
-        kind: tlsHost === undefined ? "HTTPRoute" : "TLSRoute",
-        metadata: buildMetadata(common, name, route.namespace ?? common.namespace),
-        spec: buildRouteSpec(common, route, tlsHost),
-    };
-}
-
 /** Builds an HTTPRoute's spec, or a TLSRoute's if `tlsHost`, the host name of a "TLS" listener, is set. */
 export function buildRouteSpec(
     parent: RouteParent,
@@ -203,21 +175,7 @@ export function getRedirectName(gatewayName: string, { suffix }: RedirectGroup):
     return `${gatewayName}-https-${suffix}`;
 }
 
-/** Builds the HTTPRoute that redirects the group's host names, and no others, to HTTPS. */
-export function buildRedirectManifest(
-    common: CommonSettings,
-    group: RedirectGroup,
-    listeners: readonly Listener[],
-): KubernetesObject {
-    const hostnames = group.listeners.flatMap((index) => listeners[index]?.hostname ?? []);
-    return {
-        apiVersion: `${GATEWAY_API}/v1`,
-        kind: "HTTPRoute",
-        metadata: buildMetadata(common, getRedirectName(common.gatewayName, group), common.namespace),
-        spec: buildRedirectSpec(common, group.httpsPort, hostnames),
-    };
-}
-
+/** Builds the spec of the HTTPRoute that redirects these host names, and no others, to HTTPS. */
 export function buildRedirectSpec(parent: RouteParent, port: number, hostnames: readonly string[]): Spec {
     const filter = { type: "RequestRedirect", requestRedirect: { scheme: "https", port, statusCode: 301 } };
     const rules = [{ matches: [buildPrefixMatch("/")], filters: [filter] }];

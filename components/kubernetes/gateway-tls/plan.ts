@@ -1,7 +1,6 @@
 /** Computes the Kubernetes manifests and the warnings that follow from the checked arguments of GatewayTls. */
 import type { KubernetesObject } from "../api/object";
-import { buildAlertsManifest } from "./alerts";
-import { resolveCertificate, listMonitoredCertificates, type Certificate } from "./certificates";
+import { resolveCertificate, type Certificate } from "./certificates";
 import { listRequests, type CertificateRequest } from "./checks/certificate-requests";
 import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
@@ -11,24 +10,21 @@ import { getRedirectPort } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
-    buildRedirectManifest,
-    buildRouteManifest,
     type CommonSettings,
+    getRedirectName,
 } from "./manifests";
-import { groupRedirects } from "./routes";
+import { getRouteKind, groupRedirects } from "./routes";
 import { assignSecrets } from "./secrets";
 
-/** The manifests to apply. Certificates are keyed by secret name, and routes by route name. */
+/** What the checks need to know of the objects to apply. Certificates are keyed by secret name. */
 export interface GatewayPlan {
     readonly gateway: KubernetesObject;
     readonly certificates: Readonly<Record<string, KubernetesObject>>;
     /** What `certificates` is built from. `findKeyToKeep` may replace a key that is only assumed. */
     readonly certificateSettings: readonly Certificate[];
     readonly requests: readonly CertificateRequest[];
-    readonly routes: Readonly<Record<string, KubernetesObject>>;
-    /** The HTTPRoutes that redirect HTTP to HTTPS. */
-    readonly redirects: readonly KubernetesObject[];
-    readonly alerts: KubernetesObject | undefined;
+    /** The routes, including those that redirect HTTP to HTTPS. */
+    readonly routes: readonly Readonly<Record<"kind" | "name" | "namespace", string>>[];
     /** Used to detect a listener that two components declare. `host` describes its host name, port and Gateway. */
     readonly listenerBindings: readonly { readonly host: string; readonly namespace: string }[];
     readonly warnings: readonly string[];
@@ -47,7 +43,6 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         labels: args.labels ?? {},
         kind: args.parentGateway === undefined ? "Gateway" : "ListenerSet",
     };
-    const monitored = listMonitoredCertificates(listeners, (secret) => argsBySecret[secret]?.dnsNames);
     const parent = args.parentGateway;
     const gatewaySettings = {
         className: args.gatewayClassName,
@@ -68,14 +63,18 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         ),
         certificateSettings: certificates,
         requests: listRequests(args, secrets),
-        routes: Object.fromEntries(
-            Object.entries(routes).map(([route, routeArgs]) => [
-                route,
-                buildRouteManifest(common, route, routeArgs, listeners),
-            ]),
-        ),
-        redirects: groupRedirects(args).map((group) => buildRedirectManifest(common, group, listeners)),
-        alerts: args.alerts && buildAlertsManifest(common, monitored, args.alerts),
+        routes: [
+            ...Object.entries(routes).map(([key, route]) => ({
+                kind: getRouteKind(args, route),
+                name: key,
+                namespace: route.namespace ?? namespace,
+            })),
+            ...groupRedirects(args).map((group) => ({
+                kind: "HTTPRoute",
+                name: getRedirectName(gatewayName, group),
+                namespace,
+            })),
+        ],
         listenerBindings: listeners.map(({ hostname, port }) => ({
             host: `"${hostname}" on port ${port} of the Gateway "${args.parentGateway?.name ?? gatewayName}"`,
             namespace: args.parentGateway?.namespace ?? namespace,

@@ -1,6 +1,6 @@
-/** Divides the listeners of GatewayTls among the routes that redirect HTTP to HTTPS. */
+/** Chooses the kinds of GatewayTls's routes, and divides its listeners among those that redirect HTTP to HTTPS. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { GatewayTlsArgs, RouteArgs } from "./args";
+import type { GatewayTlsArgs, ListenerArgs, RouteArgs } from "./args";
 import { getHttpsPort, getRedirectPort, type Listener } from "./listeners";
 
 export type ResolvedRouteArgs = pulumi.Unwrap<RouteArgs>;
@@ -35,4 +35,13 @@ export function groupRedirects(args: RedirectArgs): readonly RedirectGroup[] {
         httpsPort: getHttpsPort(args) ?? DEFAULT_HTTPS_PORT,
         listeners: https.slice(part * MAX_PER_ROUTE, (part + 1) * MAX_PER_ROUTE).map(([index]) => index),
     }));
+}
+
+/** Returns the route's listener if its protocol is "TLS" rather than "HTTPS". */
+export function findTlsListener({ listeners }: GatewayTlsArgs, route: RouteArgs): ListenerArgs | undefined {
+    return listeners.find(({ name, protocol }) => name === route.listener && protocol === "TLS");
+}
+
+export function getRouteKind(args: GatewayTlsArgs, route: RouteArgs): "HTTPRoute" | "TLSRoute" {
+    return findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
 }

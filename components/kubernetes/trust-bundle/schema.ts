@@ -3,7 +3,7 @@ import { z } from "zod";
 import { parsedText, textField } from "../../shared/arguments/fields";
 import { refuseIf } from "../../shared/arguments/rules";
 import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
-import { namespaceField } from "../api/fields";
+import { INVALID_LABEL, namespaceField } from "../api/fields";
 import { isLabelKey, isLabelValue, isSubdomain } from "../api/names";
 import type { TrustBundleArgs } from "./args";
 import { parseRoots } from "./roots";
@@ -16,7 +16,6 @@ const keyField = textField(
     "Invalid key for a ConfigMap. Use a file name of letters, digits, hyphens, dots and underscores.",
 );
 
-const INVALID_LABEL = "Invalid label. Use at most 63 letters, digits, hyphens, dots and underscores.";
 /** Unlike an object's label, a selector's must have a value: without it, more namespaces would match. */
 const selectorField = mapOf(textField(isLabelKey, INVALID_LABEL), textField(isLabelValue, INVALID_LABEL));
 

@@ -1,19 +1,12 @@
 /** The objects of GatewayTls, held against the definitions of their kinds, unknown fields refused. */
 import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
-import type { GatewayPlan } from "../../../components/kubernetes/gateway-tls/plan";
 import type { KubernetesObject } from "../../../components/kubernetes/api/object";
 import { certificateValidator, type Validate } from "../../support/kubernetes/crds";
-import { LEAST, many, PLAIN, RULE, parseAndPlan } from "../../support/kubernetes/gateway-arguments";
+import { LEAST, many, PLAIN, RULE, declareObjects } from "../../support/kubernetes/gateway-arguments";
 import { foundOrSkip } from "../../support/shared/skip";
 
-const plan = (changes: object): GatewayPlan => parseAndPlan("edge", { ...LEAST, ...changes });
-
-function objectsOf(made: GatewayPlan): readonly KubernetesObject[] {
-    const { gateway, certificates, routes, redirects, alerts } = made;
-    const others = alerts === undefined ? [] : [alerts];
-    return [gateway, ...Object.values(certificates), ...Object.values(routes), ...redirects, ...others];
-}
+const declare = (changes: object) => declareObjects({ ...LEAST, ...changes });
 
 /** Uses everything that there is. */
 const EVERYTHING = {
@@ -65,27 +58,31 @@ describe("the objects of GatewayTls", function () {
         ["of very many listeners", { issuer: PLAIN, listeners: many(63), redirectHttp: true }, 68],
         ["of wildcards", { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.example.org" }] }, 2],
     ] as const) {
-        it(`${what} are taken`, () => {
-            const objects = objectsOf(plan(changes));
+        it(`${what} are taken`, async () => {
+            const objects = Object.values(await declare(changes));
             assert.equal(objects.length, count);
             for (const object of objects) assert.deepEqual(faults(object), []);
         });
     }
 
-    it("would not be taken with a field too many, too few, or of another form", () => {
-        const { gateway, certificates, routes } = plan(EVERYTHING);
+    it("would not be taken with a field too many, too few, or of another form", async () => {
+        const {
+            gateway,
+            "certificate-shop-tls": certificate,
+            "route-shop": route,
+        } = await declare(EVERYTHING);
         const changed = (object: KubernetesObject | undefined, spec: object): readonly string[] => {
             assert.ok(object);
             return faults({ ...object, spec: { ...object.spec, ...spec } });
         };
-        assert.deepEqual(changed(certificates["shop-tls"], { renewBeforee: "1h" }), [
+        assert.deepEqual(changed(certificate, { renewBeforee: "1h" }), [
             "/spec: must NOT have additional properties (renewBeforee)",
         ]);
-        assert.deepEqual(changed(certificates["shop-tls"], { issuerRef: undefined, usages: ["server"] }), [
+        assert.deepEqual(changed(certificate, { issuerRef: undefined, usages: ["server"] }), [
             "/spec: must have required property 'issuerRef'",
             "/spec/usages/0: must be equal to one of the allowed values",
         ]);
-        assert.deepEqual(changed(routes.shop, { parentRefs: [{ name: "platform", section: "shop" }] }), [
+        assert.deepEqual(changed(route, { parentRefs: [{ name: "platform", section: "shop" }] }), [
             "/spec/parentRefs/0: must NOT have additional properties (section)",
         ]);
         const listener = { name: "shop", hostname: "shop.*.org", port: 0, protocol: "HTTPS" };
@@ -93,6 +90,6 @@ describe("the objects of GatewayTls", function () {
             changed(gateway, { listeners: [listener] }).map((fault) => fault.split(":")[0]),
             ["/spec/listeners/0/hostname", "/spec/listeners/0/port"],
         );
-        assert.deepEqual(changed(plan({ issuer: PLAIN, listeners: many(64) }).gateway, {}), []);
+        assert.deepEqual(changed((await declare({ issuer: PLAIN, listeners: many(64) })).gateway, {}), []);
     });
 });

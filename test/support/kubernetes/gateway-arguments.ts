@@ -1,4 +1,7 @@
 /** Arguments of GatewayTls that tests change, and what is said of them. */
+import { GatewayTls } from "../../../components/kubernetes/gateway-tls/gateway-tls";
+import type { KubernetesObject } from "../../../components/kubernetes/api/object";
+import { children } from "../shared/components/children";
 import type * as pulumi from "@pulumi/pulumi";
 import type { GatewayTlsArgs } from "../../../components/kubernetes/gateway-tls/args";
 import { planGateway, type GatewayPlan } from "../../../components/kubernetes/gateway-tls/plan";
@@ -12,6 +15,15 @@ export type KnownArgs = pulumi.Unwrap<GatewayTlsArgs>;
 export function parseAndPlan(name: string, args: KnownArgs): GatewayPlan {
     const guard = () => Promise.reject(new Error("Give plain arguments."));
     return planGateway(name, parseArgs({ kind: "GatewayTls", name, guard }, args, createGatewaySchema(name)));
+}
+
+/** Returns the objects that the component declares, by the suffixes of their names. */
+export async function declareObjects(args: GatewayTlsArgs): Promise<Record<string, KubernetesObject>> {
+    const [, ...found] = await children((opts) => new GatewayTls("edge", args, opts));
+    // The cast is safe: every child is a custom resource, whose inputs are its manifest.
+    return Object.fromEntries(
+        found.map(({ name, inputs }) => [name.slice("edge-".length), inputs as unknown as KubernetesObject]),
+    );
 }
 
 /** The least that is accepted, with an issuer of which all is known. */

@@ -2,17 +2,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { describeIssuer } from "../../api/issuer";
 import { formatKey, type KeySpec } from "../../api/private-keys";
 import { WAIT_FOR } from "../../readiness";
 import type { Certificate } from "../certificates";
 import type { GatewayPlan } from "../plan";
-import { gatewaySchema } from "../secret-moves";
+import { type DeployedObjects, gatewaySchema } from "../secret-moves";
 import { REQUEST_CHECKS } from "./certificate-requests";
 import { spellArgument } from "../../../../provider/shared/text/naming";
-
-type Deployed = readonly Pick<DeployedChild, "outputs">[];
 
 const certificateSchema = z.object({
     kind: z.literal("Certificate"),
@@ -30,7 +27,7 @@ const certificateSchema = z.object({
 
 type DeployedCertificate = z.output<typeof certificateSchema>;
 
-function listCertificates(deployed: Deployed): readonly DeployedCertificate[] {
+function listCertificates(deployed: DeployedObjects): readonly DeployedCertificate[] {
     return deployed.flatMap(({ outputs }) => certificateSchema.safeParse(outputs).data ?? []);
 }
 
@@ -45,7 +42,7 @@ function wasNeverIssued({ metadata, status }: DeployedCertificate): boolean {
  * certificate follows the Gateway's others of the same issuer.
  */
 export function findKeyToKeep(
-    deployed: Deployed,
+    deployed: DeployedObjects,
     { secretName, issuer, isKeyAssumed }: Certificate,
 ): KeySpec | undefined {
     if (!isKeyAssumed) return undefined;
@@ -57,7 +54,7 @@ export function findKeyToKeep(
     return keys.some(({ algorithm }) => algorithm === "RSA") ? undefined : keys[0];
 }
 
-export function findKeptKeyWarnings(deployed: Deployed, plan: GatewayPlan): readonly string[] {
+export function findKeptKeyWarnings(deployed: DeployedObjects, plan: GatewayPlan): readonly string[] {
     const warnings = plan.certificateSettings.flatMap((certificate) => {
         const key = findKeyToKeep(deployed, certificate);
         if (key === undefined) return [];
@@ -67,21 +64,16 @@ export function findKeptKeyWarnings(deployed: Deployed, plan: GatewayPlan): read
 }
 
 /** Refuses a change to an issued certificate that the role probably rejects: its secret would serve on until it expires. */
-export function checkAssumedLimits(deployed: Deployed, plan: GatewayPlan): readonly CheckFailure[] {
+export function checkAssumedLimits(deployed: DeployedObjects, plan: GatewayPlan): readonly CheckFailure[] {
     return plan.certificateSettings.flatMap((certificate) => {
         const { secretName, issuer, commonName, dnsNames } = certificate;
         const last = listCertificates(deployed).find(({ metadata }) => metadata.name === secretName);
         if (last === undefined || wasNeverIssued(last)) return [];
         const { algorithm } = findKeyToKeep(deployed, certificate) ?? certificate.key;
         const { issuerRef, privateKey } = last.spec;
-        const before = [
-            issuerRef.kind,
-            issuerRef.name,
-            privateKey.algorithm,
-            last.spec.commonName,
-            last.spec.dnsNames,
-        ];
-        if (isDeepStrictEqual(before, [issuer.kind, issuer.name, algorithm, commonName, dnsNames])) return [];
+        const before = [issuerRef.kind, issuerRef.name, last.spec.commonName, last.spec.dnsNames];
+        const isSameRequest = isDeepStrictEqual(before, [issuer.kind, issuer.name, commonName, dnsNames]);
+        if (isSameRequest && privateKey.algorithm === algorithm) return [];
         return plan.requests
             .filter((request) => request.secretName === secretName)
             .flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? []))

@@ -12,17 +12,14 @@ import { spellArgument } from "../../../../provider/shared/text/naming";
 /** The arguments must have passed the schema, which refuses the fatal problems. */
 export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): readonly string[] {
     const requests = listRequests(args, plan);
-    const problems = [
-        ...requests.flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? [])),
-        ...Object.entries(plan.declared).flatMap(([secret, certificate]) =>
-            findTimingWarnings(certificate, certificate.issuer ?? args.issuer).map(
-                ({ property, reason }) => ({
-                    property: `certificates["${secret}"].${property}`,
-                    reason,
-                }),
-            ),
+    const problems = requests
+        .flatMap((request) => REQUEST_CHECKS.flatMap((check) => check(request) ?? []))
+        .map(({ property, reason }) => `${spellArgument(property)}: ${reason}`);
+    const timingWarnings = Object.entries(plan.declared).flatMap(([secret, certificate]) =>
+        findTimingWarnings(certificate, certificate.issuer ?? args.issuer).map(
+            ({ property, reason }) => `${spellArgument(`certificates["${secret}"].${property}`)}: ${reason}`,
         ),
-    ];
+    );
     const nameWarnings = requests.flatMap((request) => {
         const listeners = plan.listeners.filter(
             ({ secretName, hasOwnCertificate }) => secretName === request.secretName && !hasOwnCertificate,
@@ -35,12 +32,7 @@ export function findCertificateWarnings(args: KnownSettings, plan: SecretPlan): 
             ...(reportsSharing ? findSharingWarnings(request, listeners) : []),
         ];
     });
-    return [
-        ...new Set([
-            ...problems.map(({ property, reason }) => `${spellArgument(property)}: ${reason}`),
-            ...nameWarnings,
-        ]),
-    ];
+    return [...new Set([...problems, ...timingWarnings, ...nameWarnings])];
 }
 
 function findCoverageWarnings(
@@ -74,11 +66,8 @@ function findSharingWarnings(
 }
 
 /** Warns if a certificate lists both a name and a wildcard that covers it. */
-function findRedundantNameWarnings({
-    secretName,
-    issuer,
-    readDnsNames,
-}: CertificateRequest): readonly string[] {
+function findRedundantNameWarnings(request: CertificateRequest): readonly string[] {
+    const { secretName, issuer, readDnsNames } = request;
     if (isVaultIssuer(issuer)) return [];
     return readDnsNames().flatMap((name, _index, names) => {
         const wildcard = findCoveringWildcard(name, names);

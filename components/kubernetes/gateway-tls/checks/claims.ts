@@ -31,29 +31,10 @@ export function claimObjects(component: pulumi.ComponentResource, name: string, 
 
 /** Adds the plan's objects to `claims`, and returns a failure for each one that was already claimed. */
 export function addClaims(claims: Claims, name: string, plan: GatewayPlan): readonly CheckFailure[] {
-    const { gateway, routes, redirects, certificates } = plan;
+    const { gateway, routes, certificates } = plan;
     const { namespace = "" } = gateway.metadata;
-    const objects = [
-        { property: "gatewayName", object: `${gateway.kind} "${gateway.metadata.name}"`, namespace },
-        ...Object.keys(certificates).map((secretName) => ({
-            property: "certificates",
-            object: `Certificate "${secretName}"`,
-            namespace,
-        })),
-        // Two listeners with the same host and port conflict, even in different ListenerSets: only one gets traffic.
-        ...plan.listenerBindings.map((binding) => ({
-            property: "listeners",
-            object: `listener for ${binding.host}`,
-            namespace: binding.namespace,
-        })),
-        ...[...Object.values(routes), ...redirects].map(({ kind, metadata }) => ({
-            property: "routes",
-            object: `${kind} "${metadata.name}"`,
-            namespace: metadata.namespace ?? "",
-        })),
-    ];
-    const failures = objects.flatMap(({ property, object, namespace: objectNamespace }) => {
-        const key = `${object} in the namespace "${objectNamespace}"`;
+    const claim = (property: string, object: string, place = namespace): readonly CheckFailure[] => {
+        const key = `${object} in the namespace "${place}"`;
         const owner = claims.get(key);
         if (owner !== undefined) {
             const reason = `GatewayTls "${owner}" also declares the ${key}. Change one of them.`;
@@ -61,8 +42,19 @@ export function addClaims(claims: Claims, name: string, plan: GatewayPlan): read
         }
         claims.set(key, name);
         return [];
-    });
-    // If the Gateway itself is a duplicate, do not also report each of its listeners.
-    const isSameGateway = failures.some(({ property }) => property === "gatewayName");
-    return failures.filter(({ property }) => !isSameGateway || property !== "listeners");
+    };
+    const ofGateway = claim("gatewayName", `${gateway.kind} "${gateway.metadata.name}"`);
+    // Two listeners with the same host and port conflict, even in different ListenerSets: only one gets traffic.
+    const ofListeners = plan.listenerBindings.flatMap((binding) =>
+        claim("listeners", `listener for ${binding.host}`, binding.namespace),
+    );
+    return [
+        ...ofGateway,
+        ...Object.keys(certificates).flatMap((secretName) =>
+            claim("certificates", `Certificate "${secretName}"`),
+        ),
+        // If the Gateway itself is a duplicate, do not also report each of its listeners.
+        ...(ofGateway.length > 0 ? [] : ofListeners),
+        ...routes.flatMap((route) => claim("routes", `${route.kind} "${route.name}"`, route.namespace)),
+    ];
 }

@@ -5,6 +5,7 @@ import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gatewa
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
 import { children, settled } from "../../../../support/shared/components/children";
 import {
+    declareObjects,
     LEAST,
     many,
     PLAIN,
@@ -23,6 +24,11 @@ const parentRefs = (sectionName: string): object[] => [
 ];
 const plan = (changes: object): ReturnType<typeof parseAndPlan> =>
     parseAndPlan("edge", { ...LEAST, ...changes });
+const declare = (changes: object): ReturnType<typeof declareObjects> =>
+    declareObjects({ ...LEAST, ...changes });
+/** Returns the declared objects whose names start with the prefix. */
+const named = <T>(objects: Record<string, T>, prefix: string): T[] =>
+    Object.entries(objects).flatMap(([name, object]) => (name.startsWith(prefix) ? [object] : []));
 const spec = (changes: object): Readonly<Record<string, unknown>> | undefined =>
     plan({ certificates: { "shop-tls": changes } }).certificates["shop-tls"]?.spec;
 
@@ -52,8 +58,7 @@ test("the least: one listener, with its own certificate", () => {
         certificates: { "platform-shop-tls": expect.objectContaining({ kind: "Certificate" }) },
         requests: [expect.objectContaining({ secretName: "platform-shop-tls" })],
         certificateSettings: [expect.objectContaining({ dnsNames: ["shop.priv.example.org"] })],
-        routes: {},
-        redirects: [],
+        routes: [],
         listenerBindings: [
             { host: '"shop.priv.example.org" on port 443 of the Gateway "platform"', namespace: "infra" },
         ],
@@ -159,8 +164,8 @@ describe("a certificate that is declared", () => {
     });
 });
 
-test("routes attach to their listener by its name, from the namespaces that it admits", () => {
-    const made = plan({
+test("routes attach to their listener by its name, from the namespaces that it admits", async () => {
+    const made = await declare({
         listeners: [{ ...LEAST.listeners[0], allowedRoutes: { matchLabels: { tls: "platform" } } }],
         routes: {
             shop: { listener: "shop", rules: [RULE] },
@@ -172,7 +177,7 @@ test("routes attach to their listener by its name, from the namespaces that it a
             },
         },
     });
-    expect(made.gateway.spec.listeners).toMatchObject([
+    expect(made.gateway?.spec.listeners).toMatchObject([
         {
             allowedRoutes: {
                 namespaces: { from: "Selector", selector: { matchLabels: { tls: "platform" } } },
@@ -189,22 +194,23 @@ test("routes attach to their listener by its name, from the namespaces that it a
         matches: [{ path: { type: "PathPrefix", value } }],
         backendRefs: [{ group: "", kind: "Service", name, port, weight: 1 }],
     });
-    expect(made.routes).toEqual({
-        shop: route("shop", "infra", { rules: [rule("/", "shop", 80)] }),
-        api: route("api", "api", {
+    expect(named(made, "route-")).toHaveLength(2);
+    expect(made["route-shop"]).toEqual(route("shop", "infra", { rules: [rule("/", "shop", 80)] }));
+    expect(made["route-api"]).toEqual(
+        route("api", "api", {
             hostnames: ["shop.priv.example.org"],
             rules: [rule("/api", "api", 8080)],
         }),
-    });
+    );
 });
 
 describe("the redirect from HTTP", () => {
-    test("is a listener of its own, and leads all host names to port 443", () => {
-        const made = plan({
+    test("is a listener of its own, and leads all host names to port 443", async () => {
+        const made = await declare({
             redirectHttp: { port: 8080 },
             listeners: [...LEAST.listeners, { name: "web", hostname: "web.priv.example.org", port: 8443 }],
         });
-        expect(made.gateway.spec.listeners).toMatchObject([
+        expect(made.gateway?.spec.listeners).toMatchObject([
             {
                 name: "http",
                 protocol: "HTTP",
@@ -234,16 +240,18 @@ describe("the redirect from HTTP", () => {
                 ],
             },
         });
-        expect(made.redirects).toEqual([redirect(443, "shop.priv.example.org", "web.priv.example.org")]);
+        expect(named(made, "redirect-")).toEqual([
+            redirect(443, "shop.priv.example.org", "web.priv.example.org"),
+        ]);
     });
 
-    test("is on port 80 unless said, and of 16 host names a route", () => {
-        const made = plan({ issuer: PLAIN, listeners: many(33), redirectHttp: true });
-        expect(made.gateway.spec.listeners).toContainEqual(
+    test("is on port 80 unless said, and of 16 host names a route", async () => {
+        const made = await declare({ issuer: PLAIN, listeners: many(33), redirectHttp: true });
+        expect(made.gateway?.spec.listeners).toContainEqual(
             expect.objectContaining({ protocol: "HTTP", port: 80 }),
         );
         expect(
-            made.redirects.map(({ metadata, spec: { hostnames } }) => [
+            named(made, "redirect-").map(({ metadata, spec: { hostnames } }) => [
                 metadata.name,
                 (hostnames as unknown[]).length,
             ]),
@@ -284,6 +292,7 @@ describe("the component", () => {
         const found = await children((opts) => (gateway = new GatewayTls("edge", args, opts)));
         if (gateway === undefined) throw new Error("no gateway");
         const made = parseAndPlan("edge", ARGS as KnownArgs);
+        const plain = await declareObjects(ARGS);
         expect(found.map(({ name, type, dependsOn, inputs }) => ({ name, type, dependsOn, inputs }))).toEqual(
             [
                 { name: "edge", type: "portcullis:index:GatewayTls", dependsOn: [], inputs: {} },
@@ -303,19 +312,19 @@ describe("the component", () => {
                     name: "edge-route-shop",
                     type: `kubernetes:${GATEWAY_API}/v1:HTTPRoute`,
                     dependsOn: ["edge-gateway"],
-                    inputs: made.routes.shop,
+                    inputs: plain["route-shop"],
                 },
                 {
                     name: "edge-redirect-443",
                     type: `kubernetes:${GATEWAY_API}/v1:HTTPRoute`,
                     dependsOn: ["edge-gateway"],
-                    inputs: made.redirects[0],
+                    inputs: plain["redirect-443"],
                 },
                 {
                     name: "edge-alerts",
                     type: "kubernetes:monitoring.coreos.com/v1:PrometheusRule",
                     dependsOn: [],
-                    inputs: made.alerts,
+                    inputs: plain.alerts,
                 },
             ],
         );

@@ -55,13 +55,13 @@ test.each<[string, object]>([
     ],
     ["empty maps", { secretPerListener: true, labels: {}, annotations: {}, infrastructure: { labels: {} } }],
 ])("with %s, the resources are the plan's objects", async (_, changes) => {
-    const { gateway, certificates, routes, redirects, alerts } = parseAndPlan("edge", {
-        ...ARGS,
-        ...changes,
-    });
-    const planned = [...Object.values(certificates), gateway, ...Object.values(routes), ...redirects, alerts];
+    const { gateway, certificates, routes } = parseAndPlan("edge", { ...ARGS, ...changes });
+    const claimed = routes.map(({ kind, ...metadata }) =>
+        expect.objectContaining({ kind, metadata: expect.objectContaining(metadata) }),
+    );
+    const alerts = expect.objectContaining({ kind: "PrometheusRule" });
     const inputs = (await declare(changes)).map((child) => child.inputs);
-    expect(inputs).toEqual(planned);
+    expect(inputs).toEqual([...Object.values(certificates), gateway, ...claimed, alerts]);
     expect(JSON.stringify(inputs)).not.toContain("{}");
 });
 

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { addClaims } from "../../../../../../components/kubernetes/gateway-tls/checks/claims";
 import {
+    declareObjects,
     LEAST,
     one,
     refusals,
@@ -15,17 +16,22 @@ const PARENT = { name: "public", namespace: "infra" };
 const plan = (changes: object) => parseAndPlan("edge", { ...(WITHOUT_CLASS as KnownArgs), ...changes });
 
 describe("listeners for another Gateway", () => {
-    test("are a ListenerSet, which routes attach to", () => {
+    test("are a ListenerSet, which routes attach to", async () => {
         const routes = { shop: { listener: "shop", rules: [RULE] } };
-        const { gateway, routes: made } = plan({ namespace: "shop", parentGateway: PARENT, routes });
+        const { listeners: gateway, "route-shop": route } = await declareObjects({
+            ...WITHOUT_CLASS,
+            namespace: "shop",
+            parentGateway: PARENT,
+            routes,
+        });
         expect(gateway).toMatchObject({
             apiVersion: "gateway.networking.k8s.io/v1",
             kind: "ListenerSet",
             metadata: { namespace: "shop" },
             spec: { parentRef: { ...PARENT, kind: "Gateway" }, listeners: [{ name: "shop" }] },
         });
-        expect(gateway.spec).not.toHaveProperty("gatewayClassName");
-        expect(made.shop?.spec).toMatchObject({
+        expect(gateway?.spec).not.toHaveProperty("gatewayClassName");
+        expect(route?.spec).toMatchObject({
             parentRefs: [{ kind: "ListenerSet", name: "platform", namespace: "shop", sectionName: "shop" }],
         });
     });
@@ -71,11 +77,11 @@ describe("listeners for another Gateway", () => {
 describe("a listener of TLS without HTTP", () => {
     const TLS = one({ protocol: "TLS", port: 5432 });
 
-    test("has TLSRoutes, which name its host", () => {
+    test("has TLSRoutes, which name its host", async () => {
         const routes = { shop: { listener: "shop", rules: [RULE] } };
-        const { gateway, routes: made } = parseAndPlan("edge", { ...LEAST, ...TLS, routes });
-        expect(gateway.spec).toMatchObject({ listeners: [{ protocol: "TLS", tls: { mode: "Terminate" } }] });
-        expect(made.shop).toMatchObject({
+        const { gateway, "route-shop": route } = await declareObjects({ ...LEAST, ...TLS, routes });
+        expect(gateway?.spec).toMatchObject({ listeners: [{ protocol: "TLS", tls: { mode: "Terminate" } }] });
+        expect(route).toMatchObject({
             kind: "TLSRoute",
             spec: {
                 hostnames: ["shop.priv.example.org"],

@@ -6,6 +6,7 @@ import {
     PLAIN,
     refusals,
     RULE,
+    declareObjects,
     parseAndPlan,
 } from "../../../../../support/kubernetes/gateway-arguments";
 
@@ -58,12 +59,11 @@ test("two components cannot declare the same objects in one cluster", () => {
 });
 
 describe("a certificate of one's own", () => {
-    test("is used, and none is issued into its secret", () => {
+    test("is used, and none is issued into its secret", async () => {
         const plan = parseAndPlan("edge", {
             ...given,
             listeners: [SHOP, BOUGHT],
             certificates: { "shop-tls": {} },
-            alerts: {},
         });
         expect(Object.keys(plan.certificates)).toEqual(["shop-tls"]);
         expect(plan.certificates["shop-tls"]?.spec).toMatchObject({ dnsNames: ["shop.example.org"] });
@@ -71,7 +71,14 @@ describe("a certificate of one's own", () => {
             "shop-tls",
             "bought",
         ]);
-        expect(JSON.stringify(plan.alerts)).not.toContain("bought");
+        const { alerts } = await declareObjects({
+            ...given,
+            listeners: [SHOP, BOUGHT],
+            certificates: { "shop-tls": {} },
+            alerts: {},
+        });
+        expect(JSON.stringify(alerts)).toContain("shop-tls");
+        expect(JSON.stringify(alerts)).not.toContain("bought");
     });
 
     test("stands beside one for each other listener", () => {
