@@ -4,15 +4,13 @@ import { warn } from "../shared/warn";
 import { listRegisteredTrust } from "./stack-trust";
 import { tryReadBundle, withoutTrustedBlocks } from "../../provider/pki/x509/file-formats";
 import { parseCertificate, type ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";
-import { isSameCertificate } from "../../provider/pki/x509/issuance";
+import { includesCertificate } from "../../provider/pki/x509/issuance";
 import { listRootWarnings, type CertificateWarning } from "../../provider/pki/chains/trusted-roots";
 import { nameProperty } from "../../provider/shared/text/naming";
 
 /** An OfflineAuthority warns about its roots itself, so the components that use them need not. */
 export function isDeclaredRoot(certificate: ParsedCertificate): boolean {
-    return listRegisteredTrust().some(({ roots }) =>
-        roots.some((root) => isSameCertificate(root, certificate)),
-    );
+    return listRegisteredTrust().some(({ roots }) => includesCertificate(roots, certificate));
 }
 
 export function warnAboutCertificates(

@@ -7,9 +7,8 @@ import { checkInputs, isKnown } from "../engine/inputs";
 import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
 import { loadOrMoveKey, createOrAdoptKey } from "./authority-key";
 import { computeKeyIdentifier, createAuthorityCertificate } from "./x509/certificates";
-import { keyAlgorithmSchema, keyFileSchema, nameSchema, findRenewalFailures } from "./fields";
-import type { KeyFile } from "./key-file";
-import { DEFAULT_KEY_ALGORITHM, type KeyAlgorithm } from "./x509/keys";
+import { findRenewalFailures, integerSchema, keyAlgorithmSchema, keyFileSchema, nameSchema } from "./fields";
+import { DEFAULT_KEY_ALGORITHM } from "./x509/keys";
 import { parseCertificate } from "./x509/parsed-certificate";
 import {
     readCertificateDetails,
@@ -19,28 +18,8 @@ import {
 } from "./renewal-timing";
 import { quoteArgument } from "../shared/text/naming";
 
-export interface CertificateAuthorityInputs {
-    /** 1 to 64 characters. Changing it replaces the CA. */
-    readonly commonName: string;
-    /** 1 to 64 characters. Default: none. */
-    readonly organization?: string | undefined;
-    /** Default: "RSA-4096". */
-    readonly keyAlgorithm: KeyAlgorithm;
-    /** The validity of each CA certificate. Setting another issues a new one. If absent, the next gets the default. */
-    readonly validity?: string | undefined;
-    /** How long before expiry an update renews the certificate. */
-    readonly renewBefore?: string | undefined;
-    /** The maximum number of intermediate CAs below this one: 0 to 10. Default: 1. */
-    readonly pathLength: number;
-    /**
-     * The encrypted file (PKCS#8, AES-256) that stores the private key instead of the state. An existing file is
-     * adopted if the passphrase decrypts it and its key matches `keyAlgorithm`. The file is never overwritten or
-     * deleted. It is only needed for signing, and may be offline otherwise.
-     */
-    readonly privateKeyFile?: KeyFile | undefined;
-    /** Whether to reject changes that would replace the CA. Default: true. */
-    readonly permanent: boolean;
-}
+/** `CertificateAuthorityArgs` documents them. */
+export type CertificateAuthorityInputs = z.output<typeof inputsSchema>;
 
 export interface CertificateAuthorityState extends CertificateAuthorityInputs, CertificateDetails {
     /** That of the current certificate. */
@@ -57,20 +36,13 @@ function chooseRenewBefore(validity: string): string {
     return days < 365 ? "30d" : `${days}d`;
 }
 
-const PATH_LENGTH_MESSAGE = "Give a whole number from 0 to 10.";
-
 const inputsSchema = z.object({
     commonName: nameSchema("CA's common name"),
     organization: nameSchema("organization").optional(),
     keyAlgorithm: keyAlgorithmSchema.default(DEFAULT_KEY_ALGORITHM),
     validity: durationField().optional(),
     renewBefore: durationField().optional(),
-    pathLength: z
-        .number({ error: PATH_LENGTH_MESSAGE })
-        .int({ error: PATH_LENGTH_MESSAGE })
-        .min(0, { error: PATH_LENGTH_MESSAGE })
-        .max(10, { error: PATH_LENGTH_MESSAGE })
-        .default(1),
+    pathLength: integerSchema("Give a whole number from 0 to 10.", 0, 10).default(1),
     privateKeyFile: keyFileSchema.optional(),
     permanent: z.boolean().default(true),
 });
@@ -161,7 +133,7 @@ function findPermanenceFailures(
 
 function selfSign(inputs: CertificateAuthorityInputs, key: string, now: Date): Promise<string> {
     return createAuthorityCertificate({
-        subject: { commonName: inputs.commonName, organization: inputs.organization },
+        subject: inputs,
         privateKeyPem: key,
         pathLength: inputs.pathLength,
         validity: parseDuration(inputs.validity ?? AUTHORITY_VALIDITY, "validity"),

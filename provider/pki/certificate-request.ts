@@ -8,9 +8,15 @@ import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resour
 import { loadOrMoveKey, createOrAdoptKey } from "./authority-key";
 import { computeKeyIdentifier } from "./x509/certificates";
 import { isMalformedDerError } from "./x509/der";
-import { keyAlgorithmSchema, keyFileSchema, nameSchema, normalisedSchema, pemSchema } from "./fields";
-import type { KeyFile } from "./key-file";
-import { DEFAULT_OFFLINE_KEY_ALGORITHM, type KeyAlgorithm } from "./x509/keys";
+import {
+    integerSchema,
+    keyAlgorithmSchema,
+    keyFileSchema,
+    nameSchema,
+    normalisedSchema,
+    pemSchema,
+} from "./fields";
+import { DEFAULT_OFFLINE_KEY_ALGORITHM } from "./x509/keys";
 import { findMatchingRequest } from "./offline/match-request";
 import { isDnsName, normaliseIp } from "./offline/general-names";
 import { normaliseRange } from "./offline/ip-ranges";
@@ -25,35 +31,8 @@ import { spellArgument } from "../shared/text/naming";
 export const REQUESTED_TIERS = ["intermediate", "issuer", "server"] as const;
 export type RequestedTier = (typeof REQUESTED_TIERS)[number];
 
-export interface CertificateRequestInputs {
-    readonly tier: RequestedTier;
-    /** The subject's common name: 1 to 64 characters. */
-    readonly commonName: string;
-    readonly organization?: string | undefined;
-    /** Two capital letters (ISO 3166). */
-    readonly country?: string | undefined;
-    /** A server's DNS names, in lower case: at least one. */
-    readonly dnsNames?: readonly string[] | undefined;
-    /** A server's IP addresses, normalised. */
-    readonly ipAddresses?: readonly string[] | undefined;
-    /** The DNS domains to request as a CA's name constraints. */
-    readonly permittedDnsDomains?: readonly string[] | undefined;
-    /** The IP ranges to request in addition to those domains. Default: only loopback. */
-    readonly permittedIpRanges?: readonly string[] | undefined;
-    /** The folder of the revocation lists, with a final slash. */
-    readonly crlUrl?: string | undefined;
-    /** Default: "EC-P384". Changing it creates a new key. */
-    readonly keyAlgorithm: KeyAlgorithm;
-    /** The key's version number. Default: 1. Changing it creates a new key. */
-    readonly generation: number;
-    /** Keeps the private key in this encrypted file and out of the state. */
-    readonly privateKeyFile?: KeyFile | undefined;
-    /**
-     * The certificate in use. When a change creates a new CSR, this certificate's CSR and key are retained in
-     * `previous`. Changing only this property has no effect.
-     */
-    readonly certificatePem?: string | undefined;
-}
+/** `CertificateRequestArgs` documents them. Names, addresses and the URL are normalised. */
+export type CertificateRequestInputs = z.output<typeof inputsSchema>;
 
 /** A CSR and its private key. */
 export interface RequestWithKey {
@@ -68,7 +47,6 @@ export interface CertificateRequestState extends CertificateRequestInputs, Reque
     readonly previous: readonly RequestWithKey[];
 }
 
-const GENERATION_MESSAGE = "Give a whole number of at least 1. Raise it by one for a new key.";
 const DNS_MESSAGE = 'Give DNS names, for example "vault.example.org".';
 const IP_MESSAGE = 'Give IP addresses, for example "10.0.0.1".';
 
@@ -79,19 +57,15 @@ const dnsNameSchema = z
 const domainSchema = dnsNameSchema.refine((name) => !name.startsWith("*"), {
     error: 'Give DNS domains without "*", for example "example.org".',
 });
-const ipAddressSchema = z.string({ error: IP_MESSAGE }).transform((text, context) => {
-    const ip = normaliseIp(text);
-    if (ip !== undefined) return ip;
-    context.addIssue({ code: "custom", message: IP_MESSAGE });
-    return z.NEVER;
-});
+const ipAddressSchema = z
+    .string({ error: IP_MESSAGE })
+    .transform(normaliseIp)
+    .pipe(z.string({ error: IP_MESSAGE }));
 const RANGE_MESSAGE = 'Give IP ranges, for example "10.0.0.0/16", or "10.0.0.7/32" for one address.';
-const ipRangeSchema = z.string({ error: RANGE_MESSAGE }).transform((text, context) => {
-    const range = normaliseRange(text);
-    if (range !== undefined && !range.endsWith("/0")) return range;
-    context.addIssue({ code: "custom", message: RANGE_MESSAGE });
-    return z.NEVER;
-});
+const rangeTextSchema = z.string({ error: RANGE_MESSAGE });
+const ipRangeSchema = rangeTextSchema
+    .transform(normaliseRange)
+    .pipe(rangeTextSchema.refine((range) => !range.endsWith("/0"), { error: RANGE_MESSAGE }));
 
 const inputsSchema = z.object({
     tier: z.enum(REQUESTED_TIERS, { error: `Use one of: ${REQUESTED_TIERS.join(", ")}.` }),
@@ -110,11 +84,9 @@ const inputsSchema = z.object({
     permittedIpRanges: z.array(ipRangeSchema).optional(),
     crlUrl: normalisedSchema("Give a URL.", (url) => normaliseListFolder(url)).optional(),
     keyAlgorithm: keyAlgorithmSchema.default(DEFAULT_OFFLINE_KEY_ALGORITHM),
-    generation: z
-        .number({ error: GENERATION_MESSAGE })
-        .int({ error: GENERATION_MESSAGE })
-        .min(1, { error: GENERATION_MESSAGE })
-        .default(1),
+    generation: integerSchema("Give a whole number of at least 1. Raise it by one for a new key.", 1).default(
+        1,
+    ),
     privateKeyFile: keyFileSchema.optional(),
     certificatePem: pemSchema("certificate in use", (pem) => readSingleCertificate(pem)).optional(),
 });
@@ -204,15 +176,10 @@ function findTierFailures(planned: PlannedInputs<CertificateRequestInputs>): rea
     ];
 }
 
-async function createRequestPem(inputs: CertificateRequestInputs, key: string): Promise<string> {
-    const { commonName, organization, country, tier, permittedDnsDomains, permittedIpRanges, crlUrl } =
-        inputs;
-    const names =
-        tier === "server"
-            ? { dnsNames: inputs.dnsNames ?? [], ipAddresses: inputs.ipAddresses ?? [] }
-            : undefined;
-    const subject = { commonName, organization, country };
-    return createCsr({ subject, tier, names, permittedDnsDomains, permittedIpRanges, crlUrl }, key);
+function createRequestPem(inputs: CertificateRequestInputs, key: string): Promise<string> {
+    const { tier, dnsNames = [], ipAddresses = [] } = inputs;
+    const names = tier === "server" ? { dnsNames, ipAddresses } : undefined;
+    return createCsr({ ...inputs, subject: inputs, names }, key);
 }
 
 /** Returns the stored CSR that the certificate in use was issued for, as a list of zero or one. */

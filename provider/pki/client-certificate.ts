@@ -15,13 +15,7 @@ import { findAuthorityProblem, readValidityPeriod, verifyClientCertificate } fro
 import { updateCredentials, type Credential } from "./credentials";
 import * as fields from "./fields";
 import { issueClientCertificate, KEY_MISMATCH_REMEDY, type IssuedCertificate } from "./issue";
-import type { KeyFile } from "./key-file";
-import {
-    DEFAULT_KEY_ALGORITHM,
-    keyMatchesCertificate,
-    normalisePrivateKey,
-    type KeyAlgorithm,
-} from "./x509/keys";
+import { DEFAULT_KEY_ALGORITHM, keyMatchesCertificate, normalisePrivateKey } from "./x509/keys";
 import { invalidInput } from "../shared/errors";
 import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
 import { normaliseRequest } from "./x509/request";
@@ -41,25 +35,8 @@ import { isConfirmed } from "./valid-certificates";
 import { readSingleCertificate } from "./x509/file-formats";
 import { spellArgument } from "../shared/text/naming";
 
-export interface ClientCertificateInputs {
-    /** The subject's common name, used verbatim: 1 to 64 characters. */
-    readonly commonName: string;
-    /** The issuing authority's certificate: a self-signed CA, PEM. */
-    readonly authorityCertificatePem: string;
-    /** The CA's private key, PEM. Secret, and never stored in state. Set either this or `authorityKeyFile`. */
-    readonly authorityPrivateKeyPem?: string | undefined;
-    /** The encrypted file of the authority's private key; needed only when a certificate is issued. */
-    readonly authorityKeyFile?: KeyFile | undefined;
-    /** A CSR (PKCS#10, PEM) for a key on a card or in an HSM. Only its public key is used. Default: generate a key. */
-    readonly csrPem?: string | undefined;
-    /** The algorithm of the generated key. Default: "RSA-4096". Not allowed with `csrPem`. */
-    readonly keyAlgorithm?: KeyAlgorithm | undefined;
-    /** The validity of each certificate, capped at the CA's expiry. Default: "365d". */
-    readonly validity: string;
-    /** How long before expiry an update renews the certificate. Default: "30d". */
-    readonly renewBefore: string;
-    /** The serial numbers of the certificates that the holder now uses. */
-    readonly inUse?: readonly string[] | undefined;
+/** `ClientCertificateArgs` documents them. `authorityPrivateKeyPem` is never stored in state. */
+export interface ClientCertificateInputs extends z.output<typeof inputsSchema> {
     /** `<component>/<client>` for a client of AccountMfa, which announces the certificates itself. Set by `check`. */
     readonly clientPath?: string | undefined;
 }
@@ -161,10 +138,8 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
     diff(state, inputs, now) {
         const properties = [...REISSUE_PROPERTIES, ...OTHER_PROPERTIES];
         const changed = findChangedProperties(state, inputs, properties, DURATION_COMPARATORS);
-        const renewalChanges = isRenewalUseful(state, { ...state, ...pickKnownRenewalInputs(inputs) }, now)
-            ? ["notAfter"]
-            : [];
-        return { changed: [...changed, ...renewalChanges], replaces: [] };
+        const isDue = isRenewalUseful(state, withKnownRenewalInputs(state, inputs), now);
+        return { changed: isDue ? [...changed, "notAfter"] : changed, replaces: [] };
     },
 
     async create(inputs, context) {
@@ -172,10 +147,7 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         const issued = await issue(inputs, context);
         const credentials = updateCredentials([], issued, now);
         if (inputs.clientPath === undefined) context.log?.(formatNotice(inputs, [], now));
-        return {
-            id: issued.serialNumber,
-            state: { ...inputs, ...issued, credentials },
-        };
+        return { id: issued.serialNumber, state: { ...inputs, ...issued, credentials } };
     },
 
     /** There is no remote object to refresh. */
@@ -216,7 +188,7 @@ function isReissued(
 ): boolean {
     if (findChangedProperties(state, inputs, REISSUE_PROPERTIES, DURATION_COMPARATORS).length > 0)
         return true;
-    const known = { ...state, ...pickKnownRenewalInputs(inputs) };
+    const known = withKnownRenewalInputs(state, inputs);
     if (!isKnown<string>(inputs.authorityCertificatePem))
         return isRenewalDue(state.notAfter, known.renewBefore, now);
     if (isRenewalUseful(state, known, now)) return true;
@@ -262,16 +234,17 @@ function pickIssuedFields(state: ClientCertificateState): IssuedCertificate {
     };
 }
 
-type RenewalInputs = Pick<ClientCertificateInputs, "authorityCertificatePem" | "renewBefore" | "validity">;
-
-/** Picks the renewal-related inputs whose values are known during a preview. */
-function pickKnownRenewalInputs(inputs: PlannedInputs<ClientCertificateInputs>): Partial<RenewalInputs> {
-    const { authorityCertificatePem, renewBefore, validity } = inputs;
-    return {
-        ...(isKnown<string>(authorityCertificatePem) ? { authorityCertificatePem } : {}),
-        ...(isKnown<string>(renewBefore) ? { renewBefore } : {}),
-        ...(isKnown<string>(validity) ? { validity } : {}),
-    };
+/** Overlays the state with the renewal-related inputs whose values are known during a preview. */
+function withKnownRenewalInputs(
+    state: ClientCertificateState,
+    inputs: PlannedInputs<ClientCertificateInputs>,
+): ClientCertificateInputs {
+    const known = { ...state };
+    for (const key of ["authorityCertificatePem", "renewBefore", "validity"] as const) {
+        const value = inputs[key];
+        if (isKnown<string>(value)) known[key] = value;
+    }
+    return known;
 }
 
 /**
@@ -279,7 +252,7 @@ function pickKnownRenewalInputs(inputs: PlannedInputs<ClientCertificateInputs>):
  * the CA's expiry waits for the CA's renewal, instead of being reissued on every update. An expired certificate is
  * always renewed.
  */
-function isRenewalUseful(state: ClientCertificateState, inputs: RenewalInputs, now: Date): boolean {
+function isRenewalUseful(state: ClientCertificateState, inputs: ClientCertificateInputs, now: Date): boolean {
     if (!isRenewalDue(state.notAfter, inputs.renewBefore, now)) return false;
     const expiry = Date.parse(state.notAfter);
     const authorityExpiry = readValidityPeriod(inputs.authorityCertificatePem).notAfter.getTime();
@@ -306,7 +279,7 @@ function normaliseAuthorityPem(text: string): string {
 }
 
 function findCrossFieldFailures(
-    inputs: PlannedInputs<z.output<typeof inputsSchema>>,
+    inputs: PlannedInputs<ClientCertificateInputs>,
     isNew: boolean,
 ): readonly CheckFailure[] {
     const failures: CheckFailure[] = [...fields.findRenewalFailures(inputs)];

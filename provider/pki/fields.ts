@@ -17,6 +17,11 @@ export function nameSchema(label: string) {
         });
 }
 
+export function integerSchema(message: string, min: number, max = Infinity) {
+    const error = { error: message };
+    return z.number(error).int(error).min(min, error).max(max, error);
+}
+
 export const keyAlgorithmSchema = z.enum(KEY_ALGORITHMS, {
     error: `Use one of: ${KEY_ALGORITHMS.join(", ")}.`,
 });

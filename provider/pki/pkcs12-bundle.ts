@@ -30,7 +30,6 @@ export interface Pkcs12BundleState extends Pkcs12BundleInputs {
  */
 const DEFAULT_ITERATIONS = { modern: 250_000, legacy: 50_000 } as const;
 
-const ITERATIONS_MESSAGE = "Give a whole number from 10000 to 600000.";
 /**
  * Passwords must be ASCII: PKCS#12 encodes them as UTF-16 for the MAC, PBES2 specifies no encoding, and Java accepts
  * only ASCII. They must be long because anyone with the file can guess offline.
@@ -54,12 +53,7 @@ const inputsSchema = z.object({
     encryption: z
         .enum(PKCS12_ENCRYPTIONS, { error: `Use one of: ${PKCS12_ENCRYPTIONS.join(", ")}.` })
         .default("modern"),
-    iterations: z
-        .number({ error: ITERATIONS_MESSAGE })
-        .int({ error: ITERATIONS_MESSAGE })
-        .min(10_000, { error: ITERATIONS_MESSAGE })
-        .max(600_000, { error: ITERATIONS_MESSAGE })
-        .optional(),
+    iterations: fields.integerSchema("Give a whole number from 10000 to 600000.", 10_000, 600_000).optional(),
 });
 
 const PROPERTIES = inputsSchema.keyof().options;

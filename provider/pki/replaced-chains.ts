@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parseDuration } from "../shared/duration";
 import { TIERS, type Tier } from "./offline/tiers";
-import { isSameCertificate, parseBundle } from "./x509/issuance";
+import { includesCertificate, parseBundle } from "./x509/issuance";
 import type { ParsedCertificate } from "./x509/parsed-certificate";
 
 export interface ReplacedChain {
@@ -61,8 +61,7 @@ export function listReplacedChains(
             parseBundle(pem),
         );
         const hasOwnCertificate = parseBundle(chain).some(
-            (certificate) =>
-                certificate.notAfter > now && !later.some((other) => isSameCertificate(other, certificate)),
+            (certificate) => certificate.notAfter > now && !includesCertificate(later, certificate),
         );
         return hasOwnCertificate || new Date(inUseUntil) > now || (wasServing && chain === last);
     });

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { findChangedProperties } from "../engine/changes";
 import { checkInputs, hasUnknown } from "../engine/inputs";
-import type { CheckFailure, PlannedInputs, ResourceType } from "../engine/resource";
+import type { PlannedInputs, ResourceType } from "../engine/resource";
 import { durationField } from "../shared/duration";
 import { nameProperty } from "../shared/text/naming";
 import { pemSchema } from "./fields";
@@ -30,18 +30,8 @@ export interface ByTier<T> extends Readonly<Partial<Record<Tier, T | undefined>>
     readonly server?: T | undefined;
 }
 
-export interface SignedCertificatesInputs {
-    /** Each tier's certificate, alone or with its chain, PEM. */
-    readonly signed: ByTier<string>;
-    /** Each tier's CSRs, PEM, the current one first. The certificate must match one CSR. Default: not checked. */
-    readonly requests?: ByTier<readonly string[]> | undefined;
-    /** The DNS domains that a CA must be constrained to. A narrower constraint is accepted. */
-    readonly permittedDnsDomains?: ByTier<readonly string[]> | undefined;
-    /** The DNS domains that an authority will issue for. */
-    readonly issuesFor?: ByTier<readonly string[]> | undefined;
-    /** How long replaced certificates stay in use. Changing only this has no effect. */
-    readonly overlap?: string | undefined;
-}
+/** `SignedCertificatesArgs` documents them. */
+export type SignedCertificatesInputs = z.output<typeof inputsSchema>;
 
 export interface SignedCertificatesState extends SignedCertificatesInputs {
     /** The validated certificates, as normalised PEM. */
@@ -79,7 +69,12 @@ export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCe
     schema: inputsSchema,
 
     check: (inputs, now, lastInputs) =>
-        checkInputs(inputsSchema, inputs, (planned) => findFailures(planned, now, lastInputs)),
+        checkInputs(inputsSchema, inputs, (planned) =>
+            checkChange(planned, now, lastInputs).problems.map(({ property, problem, remedy }) => ({
+                property,
+                reason: `${problem} ${remedy}`,
+            })),
+        ),
 
     diff: (state, inputs) => ({ changed: findChangedProperties(state, inputs, PROPERTIES), replaces: [] }),
 
@@ -99,15 +94,6 @@ export const signedCertificates: ResourceType<SignedCertificatesInputs, SignedCe
     /** There is nothing to delete or revoke. */
     delete: () => Promise.resolve(),
 };
-
-function findFailures(
-    planned: PlannedInputs<SignedCertificatesInputs>,
-    now: Date,
-    last: unknown,
-): readonly CheckFailure[] {
-    const { problems } = checkChange(planned, now, last);
-    return problems.map(({ property, problem, remedy }) => ({ property, reason: `${problem} ${remedy}` }));
-}
 
 /** A deployed certificate may stay after its expiry: its renewal, and that of others, may need a deployment first. */
 function checkChange(

@@ -7,7 +7,7 @@ import { listDependentsOfDeleted } from "../engine/stack-export";
 import { PortcullisError } from "../shared/errors";
 import { joinNamesTruncated } from "../shared/text/join-names";
 import { nameArgument } from "../shared/text/naming";
-import { isSameAuthority, parseBundle } from "./x509/issuance";
+import { includesAuthority, parseBundle } from "./x509/issuance";
 import type { ParsedCertificate } from "./x509/parsed-certificate";
 import { parseRevocationList, type RevocationList } from "./x509/revocation-list";
 
@@ -95,16 +95,14 @@ export function summarizeTrust(records: readonly RecordedTrust[]): TrustSummary 
     const sorted = records.toSorted((a, b) => (a.revision ?? 0) - (b.revision ?? 0));
     const bundles = sorted.map(({ roots }) => parseBundle(roots));
     const latestRoots = bundles.at(-1) ?? [];
-    const includes = (roots: readonly ParsedCertificate[], root: ParsedCertificate): boolean =>
-        roots.some((other) => isSameAuthority(other, root));
     return {
         latest: sorted.at(-1),
         isFinished: sorted.length <= 1,
-        roots: latestRoots.filter((root) => bundles.every((bundle) => includes(bundle, root))),
+        roots: latestRoots.filter((root) => bundles.every((bundle) => includesAuthority(bundle, root))),
         possibleRoots: bundles.flat(),
         leftRoots: bundles
             .flatMap((bundle) => bundle.slice(0, 1))
-            .filter((root) => !includes(latestRoots.slice(0, 1), root)),
+            .filter((root) => !includesAuthority(latestRoots.slice(0, 1), root)),
         lists: (sorted[0]?.lists ?? []).map(parsePublishedList),
     };
 }

@@ -3,6 +3,7 @@
  * root, intermediate, issuer (Vault's own CA) or server.
  */
 import { createHash, type KeyObject } from "node:crypto";
+import { exportSpki } from "../../../provider/pki/x509/key-encoding";
 import { invalidInput, PortcullisError } from "../../../provider/shared/errors";
 import { BACKDATE_MS } from "../../../provider/pki/x509/certificates";
 import { isMalformedDerError } from "../../../provider/pki/x509/der";
@@ -16,7 +17,7 @@ import { assertValidNow } from "./clock";
 import { findTierConflict } from "./tier-conflict";
 import { checkSignedCertificates, throwIfProblems } from "../../../provider/pki/offline/check-signed";
 import type { CertificateTemplate } from "./create-certificate";
-import { exportPublicKeyDer, readSubjectAltNames } from "../../../provider/pki/offline/match-request";
+import { readSubjectAltNames } from "../../../provider/pki/offline/match-request";
 import {
     isDnsName,
     NO_NAMES,
@@ -34,7 +35,7 @@ import {
     readNameConstraints,
 } from "../../../provider/pki/offline/name-constraints";
 import { findSubjectProblem } from "./subject";
-import { isSelfSigned } from "../../../provider/pki/x509/issuance";
+import { hasSameKey, isSelfSigned } from "../../../provider/pki/x509/issuance";
 import {
     findListFolder,
     getListAddress,
@@ -82,7 +83,7 @@ export function buildCertificateTemplate(options: CsrSigningOptions): Certificat
     assertValidNow(issuer, now);
     assertCanSign(issuer, options);
     const request = readRequest(options.csrPem, "--csr");
-    if (exportPublicKeyDer(request).equals(exportPublicKeyDer(issuer))) {
+    if (hasSameKey(request, issuer)) {
         throw csrError("The CSR uses its issuer's key.", "Make the CSR with a key of its own.");
     }
     const conflict = parseOrReject(() => findTierConflict(request, tier));
@@ -109,12 +110,12 @@ export function buildCertificateTemplate(options: CsrSigningOptions): Certificat
     const listFolder = options.listFolder ?? readListFolder(request, issuer);
     return {
         tier,
-        ...(listFolder === undefined ? {} : { crlUrl: getListAddress(listFolder, issuer) }),
+        crlUrl: listFolder && getListAddress(listFolder, issuer),
         subject: request.subject,
         publicKey: request.publicKey,
         issuerPem: options.issuerPem,
-        ...(names === undefined ? {} : { names }),
-        ...(permittedDnsDomains === undefined ? {} : { permittedDnsDomains, permittedIpRanges }),
+        ...(names && { names }),
+        ...(permittedDnsDomains && { permittedDnsDomains, permittedIpRanges }),
         notBefore: new Date(Math.max(now.getTime() - BACKDATE_MS, issuer.notBefore.getTime())),
         notAfter: computeExpiry(options, issuer),
     };
@@ -275,7 +276,7 @@ function computeExpiry({ tier, validityMs, now }: CsrSigningOptions, { notAfter 
 /** Returns the SHA-256 of a key's SubjectPublicKeyInfo, in groups of four hex digits for comparison by eye. */
 export function formatKeyFingerprint(key: KeyObject): string {
     return createHash("sha256")
-        .update(exportPublicKeyDer({ publicKey: key }))
+        .update(exportSpki(key))
         .digest("hex")
         .replace(/(.{4})(?=.)/g, "$1 ");
 }

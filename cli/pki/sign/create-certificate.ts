@@ -86,6 +86,11 @@ export async function addSignature(toBeSigned: Buffer, signer: Signer): Promise<
     );
 }
 
+const CURVES = new Map<string | undefined, { bits: 256 | 384; signatureOid: string }>([
+    ["prime256v1", { bits: 256, signatureOid: "1.2.840.10045.4.3.2" }],
+    ["secp384r1", { bits: 384, signatureOid: "1.2.840.10045.4.3.3" }],
+]);
+
 /** Returns a key's signature algorithm, also as DER, its digest, and a dummy signature of the size that ECDSA requires. */
 export function selectSignatureScheme(key: KeyObject) {
     const { namedCurve } = key.asymmetricKeyDetails ?? {};
@@ -98,22 +103,14 @@ export function selectSignatureScheme(key: KeyObject) {
             placeholder,
         } as const;
     }
-    if (namedCurve === "secp384r1") {
-        const algorithm = { name: "ECDSA", hash: "SHA-384", namedCurve: "P-384" };
+    const curve = CURVES.get(namedCurve);
+    if (curve !== undefined) {
+        const { bits, signatureOid } = curve;
         return {
-            algorithm,
-            identifier: sequence(oid("1.2.840.10045.4.3.3")),
-            digest: "sha384",
-            placeholder,
-        } as const;
-    }
-    if (namedCurve === "prime256v1") {
-        const algorithm = { name: "ECDSA", hash: "SHA-256", namedCurve: "P-256" };
-        return {
-            algorithm,
-            identifier: sequence(oid("1.2.840.10045.4.3.2")),
-            digest: "sha256",
-            placeholder: placeholder.subarray(0, 64),
+            algorithm: { name: "ECDSA", hash: `SHA-${bits}`, namedCurve: `P-${bits}` },
+            identifier: sequence(oid(signatureOid)),
+            digest: `sha${bits}`,
+            placeholder: placeholder.subarray(0, bits / 4),
         } as const;
     }
     throw invalidInput(

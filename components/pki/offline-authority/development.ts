@@ -5,13 +5,18 @@ import { SignedCertificates } from "../../../provider/pki/classes/signed-certifi
 import { loadOptionalPeer } from "../../shared/optional-peer";
 import { withMockFallback } from "../../shared/mock-fallback";
 import type { OfflineAuthorityArgs } from "./args";
-import { deriveServerName, pickSubjectFields, type Hierarchy } from "./hierarchy";
+import { deriveServerName, type Hierarchy } from "./hierarchy";
 
 /** In hours: the validity of each certificate, and (`renewal`) how long before expiry a certificate is renewed. */
 const HOURS = { root: 87_600, intermediate: 43_800, issuer: 17_520, server: 8_760, renewal: 720 } as const;
 /** An issuer stops signing one leaf lifetime, by default 90 days, before it expires. */
 const ISSUER_RENEWAL_HOURS = 90 * 24 + 2 * HOURS.renewal;
-const CA_KEY_USAGES = ["cert_signing", "crl_signing"];
+const CA_PROFILE = {
+    isCaCertificate: true,
+    setSubjectKeyId: true,
+    allowedUses: ["cert_signing", "crl_signing"],
+    earlyRenewalHours: HOURS.renewal,
+};
 
 /** The certificates of a CA within Vault and of its parents, PEM. */
 type IssuerChain = Readonly<Record<"issuer" | "intermediate" | "root", string>>;
@@ -45,68 +50,68 @@ export function createDevelopmentHierarchy(
 ): DevelopmentHierarchy {
     const tls = loadTls(kind);
     const childOptions = { parent };
-    const { intermediate, server } = args;
-    const buildSubject = (commonName: pulumi.Input<string>) => ({ commonName, ...pickSubjectFields(args) });
+    const { intermediate, server, organization, country } = args;
+    const buildSubject = (commonName: pulumi.Input<string>) => ({ commonName, organization, country });
     const createKey = (tier: string, ecdsaCurve: string): Tls.PrivateKey =>
         new tls.PrivateKey(`${name}-${tier}-key`, { algorithm: "ECDSA", ecdsaCurve }, childOptions);
+
+    const createRequest = (
+        tier: string,
+        key: Tls.PrivateKey,
+        content: Omit<Tls.CertRequestArgs, "privateKeyPem">,
+    ) =>
+        new tls.CertRequest(
+            `${name}-${tier}-request`,
+            { privateKeyPem: key.privateKeyPem, ...content },
+            childOptions,
+        ).certRequestPem;
 
     const rootKey = createKey("root", "P384");
     const root = new tls.SelfSignedCert(
         `${name}-root`,
         {
+            ...CA_PROFILE,
             privateKeyPem: rootKey.privateKeyPem,
             subject: buildSubject(`${subjectPrefix} development root`),
-            isCaCertificate: true,
             maxPathLength: 2,
-            setSubjectKeyId: true,
             setAuthorityKeyId: true,
-            allowedUses: CA_KEY_USAGES,
             validityPeriodHours: HOURS.root,
-            earlyRenewalHours: HOURS.renewal,
         },
         childOptions,
     );
     const intermediateKey = createKey("intermediate", "P384");
-    const intermediateRequest = new tls.CertRequest(
-        `${name}-intermediate-request`,
-        {
-            privateKeyPem: intermediateKey.privateKeyPem,
+    const serverKey = createKey("server", "P256");
+    const requests = {
+        intermediate: createRequest("intermediate", intermediateKey, {
             subject: buildSubject(intermediate.commonName ?? `${subjectPrefix} intermediate`),
-        },
-        childOptions,
-    );
+        }),
+        server: createRequest("server", serverKey, {
+            subject: buildSubject(deriveServerName(server)),
+            dnsNames: server.dnsNames,
+            ipAddresses: server.ipAddresses,
+        }),
+    };
     const intermediateCertificate = new tls.LocallySignedCert(
         `${name}-intermediate`,
         {
-            certRequestPem: intermediateRequest.certRequestPem,
+            ...CA_PROFILE,
+            certRequestPem: requests.intermediate,
             caPrivateKeyPem: rootKey.privateKeyPem,
             caCertPem: root.certPem,
-            isCaCertificate: true,
             maxPathLength: 1,
-            setSubjectKeyId: true,
-            allowedUses: CA_KEY_USAGES,
             validityPeriodHours: HOURS.intermediate,
-            earlyRenewalHours: HOURS.renewal,
         },
         childOptions,
     );
-    const serverKey = createKey("server", "P256");
-    const serverRequest = new tls.CertRequest(
-        `${name}-server-request`,
-        {
-            privateKeyPem: serverKey.privateKeyPem,
-            subject: buildSubject(deriveServerName(server)),
-            dnsNames: server.dnsNames,
-            ...(server.ipAddresses === undefined ? {} : { ipAddresses: server.ipAddresses }),
-        },
-        childOptions,
-    );
+    const byIntermediate = {
+        caPrivateKeyPem: intermediateKey.privateKeyPem,
+        caCertPem: intermediateCertificate.certPem,
+    };
     const serverCertificate = new tls.LocallySignedCert(
         `${name}-server`,
         {
-            certRequestPem: serverRequest.certRequestPem,
-            caPrivateKeyPem: intermediateKey.privateKeyPem,
-            caCertPem: intermediateCertificate.certPem,
+            ...byIntermediate,
+            certRequestPem: requests.server,
             setSubjectKeyId: true,
             allowedUses: ["digital_signature", "server_auth", "client_auth"],
             validityPeriodHours: HOURS.server,
@@ -114,10 +119,6 @@ export function createDevelopmentHierarchy(
         },
         childOptions,
     );
-    const requests = {
-        intermediate: intermediateRequest.certRequestPem,
-        server: serverRequest.certRequestPem,
-    };
     // This resource signs nothing: it validates the certificates against their requests.
     const signed = new SignedCertificates(
         `${name}-signed`,
@@ -139,13 +140,10 @@ export function createDevelopmentHierarchy(
         const issuer = new tls.LocallySignedCert(
             `${name}-issuer`,
             {
-                certRequestPem: request,
-                caPrivateKeyPem: intermediateKey.privateKeyPem,
-                caCertPem: intermediateCertificate.certPem,
                 // The provider writes no path length of 0. The intermediate's path length has the same effect.
-                isCaCertificate: true,
-                setSubjectKeyId: true,
-                allowedUses: CA_KEY_USAGES,
+                ...CA_PROFILE,
+                ...byIntermediate,
+                certRequestPem: request,
                 validityPeriodHours: HOURS.issuer,
                 earlyRenewalHours: ISSUER_RENEWAL_HOURS,
             },

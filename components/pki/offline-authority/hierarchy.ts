@@ -8,8 +8,9 @@ import {
 import { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { normaliseRequest } from "../../../provider/pki/x509/request";
+import { mapValues } from "../../../provider/shared/group-by";
 import { waitForCheck } from "../../shared/chain";
-import type { OfflineAuthorityArgs, SignedArgs } from "./args";
+import type { IntermediateArgs, OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
 import { SERVER_OVERLAP } from "./trust/deployed-trust";
 import type { InputGate } from "../../shared/guard";
@@ -42,13 +43,22 @@ export function createOfflineHierarchy(
     { parent, checked, afterCheck, dependsOn }: HierarchyOptions,
 ): Hierarchy {
     const opts = { parent, dependsOn: waitForCheck(checked, undefined) };
-    const intermediate = declareIntermediateRequest(name, args, certificates, opts);
+    const shared = { organization: args.organization, country: args.country, crlUrl: args.revocation?.url };
+    const intermediate = declareIntermediateRequest(
+        name,
+        args.intermediate,
+        { ...shared, certificatePem: findCertificateBlocks(certificates.intermediate ?? "")[0] },
+        opts,
+    );
     const server = new CertificateRequest(
         `${name}-server-request`,
         {
-            ...buildServerInputs(args),
-            ...(args.revocation && { crlUrl: args.revocation.url }),
-            ...(certificates.server === undefined ? {} : { certificatePem: certificates.server }),
+            tier: "server",
+            commonName: deriveServerName(args.server),
+            keyAlgorithm: "EC-P256",
+            ...shared,
+            ...args.server,
+            certificatePem: certificates.server,
         },
         opts,
     );
@@ -71,14 +81,10 @@ export function createOfflineHierarchy(
     const validatedCertificates = new SignedCertificates(
         `${name}-signed`,
         {
-            signed: Object.fromEntries(
-                Object.entries({ ...certificates }).map(([tier, pem]) => [tier, afterCheck(pem)]),
-            ),
+            signed: mapValues({ ...certificates }, (pem) => afterCheck(pem)),
             requests: { intermediate: intermediate.all, server: serverRequestPems },
             overlap: SERVER_OVERLAP,
-            ...(permittedDnsDomains === undefined
-                ? {}
-                : { permittedDnsDomains: { intermediate: permittedDnsDomains } }),
+            permittedDnsDomains: permittedDnsDomains && { intermediate: permittedDnsDomains },
         },
         { parent, dependsOn },
     );
@@ -93,53 +99,23 @@ export function createOfflineHierarchy(
 /** Returns the intermediate's CSRs. `all` lists the current CSR, followed by the previous one, if any. */
 function declareIntermediateRequest(
     name: string,
-    args: OfflineAuthorityArgs,
-    certificates: SignedArgs,
+    { request, commonName = deriveIntermediateName(name), ...own }: IntermediateArgs,
+    shared: Partial<CertificateRequestArgs>,
     opts: pulumi.CustomResourceOptions,
 ): { current: pulumi.Output<string>; all: pulumi.Output<string[]> } {
-    const { request } = args.intermediate;
     if (request !== undefined) {
         const normalisedRequest = normaliseRequest(request, "intermediate.request");
         return { current: pulumi.output(normalisedRequest), all: pulumi.output([normalisedRequest]) };
     }
-    const [certificatePem] = findCertificateBlocks(certificates.intermediate ?? "");
     const resource = new CertificateRequest(
         `${name}-intermediate-request`,
-        {
-            ...buildIntermediateInputs(name, args),
-            ...(args.revocation && { crlUrl: args.revocation.url }),
-            ...(certificatePem === undefined ? {} : { certificatePem }),
-        },
+        { tier: "intermediate", commonName, keyAlgorithm: DEFAULT_OFFLINE_KEY_ALGORITHM, ...shared, ...own },
         opts,
     );
     const all = pulumi
         .all([resource.requestPem, withMockFallback(resource.previous, [])])
         .apply(([current, previous]) => [current, ...previous.map(({ requestPem }) => requestPem)]);
     return { current: resource.requestPem, all: pulumi.unsecret(all) };
-}
-
-function buildIntermediateInputs(name: string, args: OfflineAuthorityArgs): CertificateRequestArgs {
-    const { request: _request, privateKeyFile, commonName, permittedDnsDomains, ...rest } = args.intermediate;
-    return {
-        tier: "intermediate",
-        commonName: commonName ?? deriveIntermediateName(name),
-        ...pickSubjectFields(args),
-        ...(permittedDnsDomains === undefined ? {} : { permittedDnsDomains }),
-        keyAlgorithm: DEFAULT_OFFLINE_KEY_ALGORITHM,
-        ...rest,
-        ...(privateKeyFile === undefined ? {} : { privateKeyFile }),
-    };
-}
-
-function buildServerInputs(args: OfflineAuthorityArgs): CertificateRequestArgs {
-    const commonName = deriveServerName(args.server);
-    return {
-        tier: "server",
-        commonName,
-        ...pickSubjectFields(args),
-        keyAlgorithm: "EC-P256",
-        ...args.server,
-    };
 }
 
 export function deriveIntermediateName(name: string): string {
@@ -154,11 +130,4 @@ export function deriveServerName({
     return Array.isArray(dnsNames)
         ? (dnsNames[0] ?? "")
         : pulumi.output(dnsNames).apply(([first = ""]) => first);
-}
-
-export function pickSubjectFields({ organization, country }: OfflineAuthorityArgs) {
-    return {
-        ...(organization === undefined ? {} : { organization }),
-        ...(country === undefined ? {} : { country }),
-    };
 }

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import { readKeyFile } from "../../../provider/pki/key-file";
-import { exportPublicKeyDer } from "../../../provider/pki/offline/match-request";
+import { hasSameKey } from "../../../provider/pki/x509/issuance";
 import { keyMatchesCertificate } from "../../../provider/pki/x509/keys";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
@@ -54,12 +54,10 @@ export async function checkSignedKeys(
 /** If the outputs cannot be read, SignedCertificates compares the keys. */
 function mayHaveKey(outputs: unknown, pem: string): boolean {
     const deployed = deployedSchema.safeParse(outputs).data;
-    const key = exportPublicKeyDer(parseCertificate(pem));
-    return (
-        deployed === undefined ||
-        [deployed, ...deployed.previous].some(({ requestPem }) =>
-            exportPublicKeyDer(readRequest(requestPem, "request")).equals(key),
-        )
+    const certificate = parseCertificate(pem);
+    if (deployed === undefined) return true;
+    return [deployed, ...deployed.previous].some(({ requestPem }) =>
+        hasSameKey(readRequest(requestPem, "request"), certificate),
     );
 }
 

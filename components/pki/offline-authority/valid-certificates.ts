@@ -2,6 +2,7 @@
 import { isListed, listKnownCertificates } from "../../../provider/pki/history/known-certificates";
 import type { ChainHistory } from "../../../provider/pki/replaced-chains";
 import { describeCertificate, type ValidCertificate } from "../../../provider/pki/valid-certificates";
+import { sortBy } from "../../../provider/shared/group-by";
 import type { DeclaredTrust } from "./trust/declared-trust";
 
 /** An unexpired certificate of an OfflineAuthority. Its holder is "root", "intermediate" or "server". */
@@ -18,12 +19,12 @@ export function listValidCertificates(
     now: Date,
 ): AuthorityCertificate[] {
     const trusted = { certificates: {}, replaced: [{ chain: otherRoots, inUseUntil: "" }] };
-    return listKnownCertificates([history, trusted])
+    const valid = listKnownCertificates([history, trusted])
         .filter(({ certificate }) => certificate.notAfter > now)
         .map(({ tier, certificate, isCurrent }) => ({
             ...describeCertificate(tier, certificate),
             isCurrent,
             isRevoked: isListed(certificate, lists),
-        }))
-        .sort((a, b) => (a.notAfter + a.serialNumber < b.notAfter + b.serialNumber ? -1 : 1));
+        }));
+    return sortBy(valid, ({ notAfter, serialNumber }) => [notAfter, serialNumber]);
 }

@@ -1,5 +1,5 @@
 /** Builds the paths from a certificate to the authorities above it, which may be in any order and among others. */
-import { matchesKeyIdentifier, isIssuedBy, isSelfSigned, isSameCertificate } from "../x509/issuance";
+import { includesCertificate, isIssuedBy, isSelfSigned, matchesKeyIdentifier } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 
 /** Each certificate is followed by its issuer. */
@@ -69,8 +69,7 @@ function walk(
     const visit = (path: Path): void => {
         paths.push(path);
         for (const issuer of findIssuers(getTop(path), path))
-            if (paths.length <= MAX_STEPS && !path.some((lower) => isSameCertificate(lower, issuer)))
-                visit([...path, issuer]);
+            if (paths.length <= MAX_STEPS && !includesCertificate(path, issuer)) visit([...path, issuer]);
     };
     visit([start]);
     return paths;

@@ -1,6 +1,6 @@
 /** Validates a certificate chain as one of its consumers would (RFC 5280, section 6). Revocation is not checked. */
 import { isMalformedDerError } from "../x509/der";
-import { formatTime, isSelfSigned, isSameCertificate, formatCertificate } from "../x509/issuance";
+import { formatCertificate, formatTime, includesCertificate, isSelfSigned } from "../x509/issuance";
 import { findFirstPath, getTop, type Path, type Pools, listPaths } from "./paths";
 import type { Profile } from "./profiles";
 import { applyRule, type Position, type RuleName } from "./rules";
@@ -45,7 +45,7 @@ export function validateChain(
             ? [findFirstPath(leaf, pools, now)]
             : listPaths(leaf, [...pools.trusted, ...pools.presented]);
     return paths
-        .filter((path) => pools.trusted.some((trusted) => isSameCertificate(trusted, getTop(path))))
+        .filter((path) => includesCertificate(pools.trusted, getTop(path)))
         .map((path) => validatePath(path, profile, { now, isAnchored: true }))
         .sort((a, b) => a.problems.length - b.problems.length)[0];
 }

@@ -2,8 +2,8 @@
 import type { Declarations } from "../../engine/declarations";
 import { memoizeWeak } from "../../shared/memo";
 import type { Credential } from "../credentials";
-import { listHistoryPems, readHistory, type StoredHistory } from "./earlier";
-import { describeHistory, hasExpired, isSameCertificate, listPossiblyUsed } from "./history";
+import { listHistoryPems, pickListedPems, readHistory, type StoredHistory } from "./earlier";
+import { hasExpired, listPossiblyUsed } from "./history";
 
 export interface ClientInRun {
     /** Its certificates before this run, ending with the current one. */
@@ -12,21 +12,18 @@ export interface ClientInRun {
     readonly isKept: boolean;
 }
 
-const clientsByRun = new WeakMap<Declarations, Map<string, ClientInRun>>();
+const getClients = memoizeWeak<Declarations, Map<string, ClientInRun>>(() => new Map());
 
 /** @param path `<component>/<client>` */
 export function recordClientInRun(path: string, client: ClientInRun, declared: Declarations): void {
-    clientsByRun.set(
-        declared,
-        (clientsByRun.get(declared) ?? new Map<string, ClientInRun>()).set(path, client),
-    );
+    getClients(declared).set(path, client);
 }
 
 export function findClientInRun(path: string, declared: Declarations): ClientInRun | undefined {
-    return clientsByRun.get(declared)?.get(path);
+    return getClients(declared).get(path);
 }
 
-const replacedByRun = new WeakMap<Declarations, Map<string, readonly Credential[]>>();
+const getReplaced = memoizeWeak<Declarations, Map<string, readonly Credential[]>>(() => new Map());
 
 /** Remembers, for this run only, the credentials that leave a client's state when it gets this certificate. */
 export function recordReplaced(
@@ -34,12 +31,11 @@ export function recordReplaced(
     replaced: readonly Credential[],
     declared: Declarations,
 ): void {
-    const known = replacedByRun.get(declared) ?? new Map<string, readonly Credential[]>();
-    replacedByRun.set(declared, known.set(certificatePem.trim(), replaced));
+    getReplaced(declared).set(certificatePem.trim(), replaced);
 }
 
 export function listReplaced(certificatePem: string, declared: Declarations): readonly Credential[] {
-    return replacedByRun.get(declared)?.get(certificatePem.trim()) ?? [];
+    return getReplaced(declared).get(certificatePem.trim()) ?? [];
 }
 
 /** A certificate that `inUse` does not confirm. */
@@ -55,9 +51,7 @@ const getHandovers = memoizeWeak<Declarations, Map<string, Handover>>(() => new 
 export function recordHandover(state: StoredHistory, declared: Declarations, now: Date): void {
     const history = readHistory("", state);
     const used = listPossiblyUsed(history).filter((item) => !hasExpired(item, now));
-    const earlierPems = listHistoryPems(state).filter((pem) =>
-        describeHistory("", [pem]).some((item) => used.some((other) => isSameCertificate(item, other))),
-    );
+    const earlierPems = pickListedPems(listHistoryPems(state), used);
     const serialNumber = history.at(-1)?.serialNumber ?? "";
     getHandovers(declared).set(state.certificatePem.trim(), { serialNumber, earlierPems });
 }

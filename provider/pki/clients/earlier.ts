@@ -42,8 +42,12 @@ export function updateEarlierPems(before: StoredHistory, after: StoredHistory, n
     const pems = listHistoryPems(before).filter((pem) => pem !== after.certificatePem);
     const inUse = [...(before.inUse ?? []), ...(after.inUse ?? [])];
     const kept = dropExpired(readHistory("", { ...after, earlierCertificatePems: pems, inUse }), now);
+    return pickListedPems(pems, kept);
+}
+
+export function pickListedPems(pems: readonly string[], list: CertificateList): string[] {
     return pems.filter((pem) =>
-        describeHistory("", [pem]).some((item) => kept.some((other) => isSameCertificate(item, other))),
+        describeHistory("", [pem]).some((item) => list.some((other) => isSameCertificate(item, other))),
     );
 }
 

@@ -1,5 +1,6 @@
 /** Keeps each client's certificates in the order of their issue, and finds those that it may still depend on (ADR 55). */
 import { z } from "zod";
+import { groupBy } from "../../shared/group-by";
 import { describeCertificate, isConfirmed, validCertificateSchema } from "../valid-certificates";
 import { getIssuerKeyIdentifier } from "../x509/certificates";
 import { readCommonName } from "../x509/chain";
@@ -60,9 +61,7 @@ export function readAuthorityId(pem: string): string | undefined {
 }
 
 export function groupByHolder(list: CertificateList): Histories {
-    const groups = new Map<string, CertificateList>();
-    for (const item of list) groups.set(item.holder, [...(groups.get(item.holder) ?? []), item]);
-    return groups;
+    return groupBy(list, ({ holder }) => holder);
 }
 
 /** Without a serial number, the end has to do. A client who returns may get the same end, that of the authority. */
@@ -127,12 +126,8 @@ export function dropExpired(list: CertificateList, now: Date): CertificateList {
 export function listPossiblyUsed(history: CertificateList): CertificateList {
     if (history.at(-1)?.inUse === true) return [];
     const earlier = history.filter(({ status }) => status === "earlier");
-    return earlier.slice(
-        Math.max(
-            0,
-            earlier.findLastIndex(({ inUse }) => inUse !== undefined),
-        ),
-    );
+    const lastConfirmed = earlier.findLastIndex(({ inUse }) => inUse !== undefined);
+    return earlier.slice(Math.max(0, lastConfirmed));
 }
 
 /** Returns the certificate whose end is one holder's deadline for the current one, or undefined if there is none. */

@@ -8,6 +8,7 @@ import {
 } from "../../engine/stored-resources";
 import type { Expiry } from "../../shared/access/gate";
 import { PortcullisError } from "../../shared/errors";
+import { groupBy } from "../../shared/group-by";
 import { readListAddresses } from "../offline/list-address";
 import { TIERS } from "../offline/tiers";
 import { chainHistorySchema, type ChainHistory } from "../replaced-chains";
@@ -20,7 +21,13 @@ import {
     type TrustSummary,
 } from "../trust-record";
 import { shortenSerial } from "../valid-certificates";
-import { formatCertificate, isSameAuthority, isSameCertificate, parseBundle } from "../x509/issuance";
+import {
+    formatCertificate,
+    hasSameKey,
+    isSameAuthority,
+    isSameCertificate,
+    parseBundle,
+} from "../x509/issuance";
 import { tryParseCertificate } from "../x509/parsed-certificate";
 import { findCertificateBlocks } from "../x509/pem";
 import { isSignedBy } from "../x509/revocation-list";
@@ -28,7 +35,6 @@ import { locatePage } from "../../shared/manual";
 import { nameArgument, withNaming } from "../../shared/text/naming";
 import { findHandover, findRootHandover } from "./handover";
 import {
-    hasSameKey,
     isAccepted,
     listKnownCertificates,
     type KnownCertificate,
@@ -106,22 +112,20 @@ function isReadable({ certificates, replaced = [] }: ChainHistory): boolean {
 function readTrust(resources: readonly StoredResource[], known: readonly KnownCertificate[]) {
     const { parsed, unread } = parseResources(resources, "pki:TrustRecord", trustRecordSchema);
     const trustByOwner = new Map<string, TrustSummary>();
-    const parts = [...new Map(parsed.map((item) => [item.owner.id, item])).values()].map(
-        ({ owner, resource }) => {
-            const own = parsed.filter((item) => item.owner.id === owner.id).map(({ state }) => state);
-            try {
-                const trust = summarizeTrust(own);
-                trustByOwner.set(owner.id, trust);
-                const expiries = withNaming(owner.naming, () =>
-                    trust.lists.map((list) => describeList(list, trust, known)),
-                );
-                return { owner, expiries };
-            } catch (error) {
-                if (error instanceof PortcullisError) return toUnreadPart(resource, false);
-                throw error;
-            }
-        },
-    );
+    const parts = [...groupBy(parsed, ({ owner }) => owner.id).values()].map((own) => {
+        const { owner, resource } = own.at(-1) ?? own[0];
+        try {
+            const trust = summarizeTrust(own.map(({ state }) => state));
+            trustByOwner.set(owner.id, trust);
+            const expiries = withNaming(owner.naming, () =>
+                trust.lists.map((list) => describeList(list, trust, known)),
+            );
+            return { owner, expiries };
+        } catch (error) {
+            if (error instanceof PortcullisError) return toUnreadPart(resource, false);
+            throw error;
+        }
+    });
     return { trustByOwner, parts: [...parts, ...unread] };
 }
 
@@ -194,22 +198,23 @@ function describeHandover(
             ),
     );
     if (isDelivered) return [];
-    return [...new Set(handover.ends.map((end) => end.toISOString()))].map((at) => ({
-        kind: "handover",
-        what: "the server's earlier certificate chain",
-        at,
-        renewal: formatHandoverStep(handover.serialNumber),
-    }));
+    const what = "the server's earlier certificate chain";
+    return listDeadlines(handover.ends, { what, renewal: formatHandoverStep(handover.serialNumber) });
 }
 
 function describeRootHandover(history: ChainHistory, inUse: readonly string[]): readonly Expiry[] {
     const handover = findRootHandover(history, inUse);
     if (handover === undefined) return [];
-    return [...new Set(handover.ends.map((end) => end.toISOString()))].map((at) => ({
+    const what = "the clients' earlier certificate of the root";
+    return listDeadlines(handover.ends, { what, renewal: formatRootHandoverStep(handover.fingerprint) });
+}
+
+function listDeadlines(ends: readonly Date[], { what, renewal }: ExpiryText): readonly Expiry[] {
+    return [...new Set(ends.map((end) => end.toISOString()))].map((at) => ({
         kind: "handover",
-        what: "the clients' earlier certificate of the root",
+        what,
         at,
-        renewal: formatRootHandoverStep(handover.fingerprint),
+        renewal,
     }));
 }
 

@@ -1,7 +1,13 @@
 /** Finds the replaced chains that a server may still present, because nothing shows that it has a newer one. */
 import { findChainEnd, joinChain, type ChainHistory } from "../replaced-chains";
 import { isConfirmed, shortenSerial } from "../valid-certificates";
-import { isSameAuthority, isSameCertificate, isSelfSigned, parseBundle } from "../x509/issuance";
+import {
+    includesCertificate,
+    isSameAuthority,
+    isSameCertificate,
+    isSelfSigned,
+    parseBundle,
+} from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 
 type Chain = readonly ParsedCertificate[];
@@ -24,9 +30,7 @@ export function findHandover(
         .map((pem) => parseBundle(pem).filter((certificate) => !isSelfSigned(certificate)))
         .filter(([lowest]) => lowest !== undefined && lowest.basicConstraints?.ca !== true);
     const changes = chains.flatMap((chain, index) => {
-        const added = chain.find(
-            (each) => !(chains[index - 1] ?? []).some((old) => isSameCertificate(old, each)),
-        );
+        const added = chain.find((each) => !includesCertificate(chains[index - 1] ?? [], each));
         return added === undefined
             ? []
             : { chain, serialNumber: identifyAmong(added, chains.slice(0, index + 1).flat()) };

@@ -1,8 +1,7 @@
 /** Lists the certificates of current and replaced chains, and decides which of them still work. */
-import { exportPublicKeyDer } from "../offline/match-request";
 import type { Tier } from "../offline/tiers";
 import { joinChain, type ChainHistory } from "../replaced-chains";
-import { isIssuedBy, isSameAuthority, isSelfSigned, parseBundle } from "../x509/issuance";
+import { includesAuthority, isIssuedBy, isSelfSigned, parseBundle } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 import { isRevoked, type RevocationList } from "../x509/revocation-list";
 
@@ -51,10 +50,6 @@ function findTier(certificate: ParsedCertificate, isIssuer: boolean): Tier {
     return isIssuer ? "issuer" : "intermediate";
 }
 
-export function hasSameKey(a: ParsedCertificate, b: ParsedCertificate): boolean {
-    return exportPublicKeyDer(a).equals(exportPublicKeyDer(b));
-}
-
 export function isListed(certificate: ParsedCertificate, lists: readonly RevocationList[]): boolean {
     return lists.some((list) => isRevoked(certificate, list));
 }
@@ -70,7 +65,7 @@ export interface TrustView {
 /** Checks for a path to a trusted root on which nothing is revoked. An unknown issuer counts as trusted. */
 export function isAccepted(item: KnownCertificate, view: TrustView): boolean {
     const { certificate, tier, isCurrent } = item;
-    if (tier === "root") return isCurrent || view.roots.some((root) => isSameAuthority(root, certificate));
+    if (tier === "root") return isCurrent || includesAuthority(view.roots, certificate);
     if (isListed(certificate, view.lists)) return false;
     const known = view.known.filter((other) => other !== item);
     const issuers = listIssuers(certificate, known);

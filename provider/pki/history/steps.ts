@@ -4,17 +4,11 @@ import { readListAddresses } from "../offline/list-address";
 import type { Tier } from "../offline/tiers";
 import { shortenSerial } from "../valid-certificates";
 import { formatTime } from "../x509/chain";
-import { formatCertificate, isSelfSigned } from "../x509/issuance";
+import { formatCertificate, hasSameKey, isSelfSigned } from "../x509/issuance";
 import type { ParsedCertificate } from "../x509/parsed-certificate";
 import { locatePage } from "../../shared/manual";
 import { chooseWording, nameArgument, nameOutput, quoteArgument } from "../../shared/text/naming";
-import {
-    hasSameKey,
-    isListed,
-    listIssuers,
-    type KnownCertificate,
-    type TrustView,
-} from "./known-certificates";
+import { isListed, listIssuers, type KnownCertificate, type TrustView } from "./known-certificates";
 
 export type Steps = Required<Pick<Expiry, "renewal" | "afterExpiry">>;
 

@@ -3,11 +3,11 @@ import { getBareProblem, invalidInput, PortcullisError } from "../../shared/erro
 import { formatTime } from "../x509/chain";
 import { isMalformedDerError } from "../x509/der";
 import { decodeCertificates } from "../x509/file-formats";
-import { formatCertificate, isSelfSigned } from "../x509/issuance";
+import { formatCertificate, hasSameKey, isSelfSigned } from "../x509/issuance";
 import { parseCertificate, type ParsedCertificate } from "../x509/parsed-certificate";
 import { locatePage } from "../../shared/manual";
 import { listAuthoritiesAbove, pickCertificate } from "./assign-tiers";
-import { findMatchingRequest, exportPublicKeyDer } from "./match-request";
+import { findMatchingRequest } from "./match-request";
 import { findTierProblems, findTierWarnings, reissueRemedy, type Finding } from "./certificate-rules";
 import { checkLink } from "./chain-rules";
 import { constrainsIpAddresses } from "./ip-ranges";
@@ -238,9 +238,9 @@ function findExpiryWarnings({ notAfter }: ParsedCertificate, tier: Tier, now: Da
 
 function findSharedKeys(entries: readonly ParsedEntry[]): readonly SignedFinding[] {
     return entries.flatMap((entry, index) => {
-        const key = exportPublicKeyDer(entry.certificate);
-        const earlierEntries = entries.slice(0, index);
-        const other = earlierEntries.find(({ certificate }) => exportPublicKeyDer(certificate).equals(key));
+        const other = entries
+            .slice(0, index)
+            .find(({ certificate }) => hasSameKey(certificate, entry.certificate));
         if (other === undefined) return [];
         const problem = `The certificate has the same key as ${other.property}.`;
         const remedy = "Give each certificate its own key.";

@@ -1,10 +1,10 @@
 /** Finds the CSR that a signed certificate was issued for, and reports differences in key or names. */
+import { hasSameKey } from "../x509/issuance";
 import { EXTENSION, type ParsedCertificate } from "../x509/parsed-certificate";
 import { readRequest } from "../x509/request";
 import { reissueRemedy, type Finding } from "./certificate-rules";
 import { parseGeneralNames, NO_NAMES, type GeneralNames, quoteNames } from "./general-names";
 import type { Tier } from "./tiers";
-import { exportSpki } from "../x509/key-encoding";
 
 export interface RequestMatch {
     /** The index of the matching CSR; undefined if none matches. */
@@ -24,9 +24,8 @@ export function findMatchingRequest(
 ): RequestMatch {
     if (requests === undefined || requests.length === 0) return { findings: [] };
     const serverNames = tier === "server" ? readSubjectAltNames(certificate.extensions) : undefined;
-    const certificateKey = exportPublicKeyDer(certificate);
     const candidates = requests.map((pem, index) => ({ index, ...readRequest(pem, "request") }));
-    const withSameKey = candidates.filter((csr) => exportPublicKeyDer(csr).equals(certificateKey));
+    const withSameKey = candidates.filter((csr) => hasSameKey(csr, certificate));
     const [firstWithSameKey] = withSameKey;
     if (firstWithSameKey === undefined) {
         const problem = "The certificate's key does not match the CSR.";
@@ -39,11 +38,6 @@ export function findMatchingRequest(
     if (match !== undefined) return { index: match.index, findings: [] };
     const problems = compareNames(serverNames, readSubjectAltNames(firstWithSameKey.extensions));
     return { findings: problems.map((problem) => ({ problem, remedy: reissueRemedy(tier) })) };
-}
-
-/** Returns the public key of a certificate or CSR as DER (SubjectPublicKeyInfo), for comparing keys. */
-export function exportPublicKeyDer({ publicKey }: Pick<ParsedCertificate, "publicKey">): Buffer {
-    return exportSpki(publicKey);
 }
 
 /** Returns the subject alternative names of a certificate or CSR. Throws a RangeError if they are malformed. */

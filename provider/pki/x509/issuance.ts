@@ -1,4 +1,5 @@
 /** Tells how certificates are related: which one issued which, and which stand for the same authority. */
+import type { KeyObject } from "node:crypto";
 import { invalidInput } from "../../shared/errors";
 import { parseCertificate, type ParsedCertificate, KEY_USAGE_BIT } from "./parsed-certificate";
 import { findCertificateBlocks } from "./pem";
@@ -39,11 +40,30 @@ export function isSelfSigned(certificate: ParsedCertificate): boolean {
 
 /** An authority that is renewed with its name and key stays the same: what it has issued is still valid. */
 export function isSameAuthority(a: ParsedCertificate, b: ParsedCertificate): boolean {
-    return a.subject.equals(b.subject) && exportSpki(a.publicKey).equals(exportSpki(b.publicKey));
+    return a.subject.equals(b.subject) && hasSameKey(a, b);
+}
+
+export function includesAuthority(list: readonly ParsedCertificate[], authority: ParsedCertificate): boolean {
+    return list.some((other) => isSameAuthority(other, authority));
+}
+
+/** Compares the keys of certificates or CSRs. */
+export function hasSameKey(
+    a: { readonly publicKey: KeyObject },
+    b: { readonly publicKey: KeyObject },
+): boolean {
+    return exportSpki(a.publicKey).equals(exportSpki(b.publicKey));
 }
 
 export function isSameCertificate(a: ParsedCertificate, b: ParsedCertificate): boolean {
     return a.x509.raw.equals(b.x509.raw);
+}
+
+export function includesCertificate(
+    list: readonly ParsedCertificate[],
+    certificate: ParsedCertificate,
+): boolean {
+    return list.some((other) => isSameCertificate(other, certificate));
 }
 
 /** Parses the certificates of a PEM text that has been validated before. */

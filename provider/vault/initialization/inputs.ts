@@ -2,8 +2,7 @@
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { isKnown } from "../../engine/inputs";
-import { PortcullisError } from "../../shared/errors";
-import { pemSchema } from "../../pki/fields";
+import { normalisedSchema, pemSchema } from "../../pki/fields";
 import { isRegion } from "../../shared/region";
 import { nameArgument, nameProperty, quoteArgument, spellArgument } from "../../shared/text/naming";
 import { UNKNOWN, type CheckFailure, type PlannedInputs } from "../../engine/resource";
@@ -27,18 +26,7 @@ const caBundleSchema = pemSchema("authorities' certificates", (text) =>
     readBundle(withoutTrustedBlocks(text)).join(""),
 );
 
-const pgpKeySchema = z
-    .string({ error: "Give a PGP public key, armored or in base64." })
-    .transform((text, context) => {
-        try {
-            return normalisePgpKey(text);
-        } catch (error) {
-            if (!(error instanceof PortcullisError)) throw error;
-            // The message omits the input, which may contain a private key.
-            context.addIssue({ code: "custom", message: `${error.problem} ${error.remedy}` });
-            return z.NEVER;
-        }
-    });
+const pgpKeySchema = normalisedSchema("Give a PGP public key, armored or in base64.", normalisePgpKey);
 
 const integerSchema = (min: number, max: number, message: string) =>
     z.number().int({ error: message }).min(min, { error: message }).max(max, { error: message });

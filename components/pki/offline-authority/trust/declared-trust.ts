@@ -7,6 +7,7 @@ import { isSelfSigned, parseBundle } from "../../../../provider/pki/x509/issuanc
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseRevocationList, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
 import { invalidInput } from "../../../../provider/shared/errors";
+import { sortBy } from "../../../../provider/shared/group-by";
 import { isObject } from "../../../shared/arguments/type-guards";
 import type { OfflineAuthorityArgs, SignedArgs } from "../args";
 
@@ -57,9 +58,7 @@ export function parseDeclaredTrust(
         roots: parseBundle(root + otherRoots),
         folder: revocation && normaliseListFolder(revocation.url),
         // A map loses its order on the way to the plugin.
-        lists: Object.entries(revocation?.lists ?? {})
-            .sort(([a], [b]) => (a < b ? -1 : 1))
-            .map(parseList),
+        lists: sortBy(Object.entries(revocation?.lists ?? {}), ([label]) => [label]).map(parseList),
         bucketName: revocation?.bucketName,
     };
 }
@@ -86,4 +85,8 @@ export function parseRoots(content: string, property = "trustedRoots"): readonly
             checkSignedCertificates([{ tier: "root", property, pem }], parseCertificate(pem).notBefore),
         );
     return roots;
+}
+
+export function joinRoots(roots: DeclaredTrust["roots"]): string {
+    return roots.map(({ x509 }) => x509.toString()).join("");
 }

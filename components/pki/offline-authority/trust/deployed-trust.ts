@@ -13,7 +13,12 @@ import {
     type AddressedList,
     type TrustSummary,
 } from "../../../../provider/pki/trust-record";
-import { isSameAuthority, isSameCertificate, parseBundle } from "../../../../provider/pki/x509/issuance";
+import {
+    includesAuthority,
+    includesCertificate,
+    isSameCertificate,
+    parseBundle,
+} from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseUrn } from "../../../../provider/engine/engine-names";
 import type { DeployedContext } from "../../../shared/labels";
@@ -114,8 +119,7 @@ function listChainsInUse(
         ...(isServing ? [{ certificates: parseBundle(joinChain(certificates)), user, isOwn }] : []),
         ...replaced.flatMap(({ chain, inUseUntil }) => {
             const item = { certificates: parseBundle(chain), user, isOwn };
-            if (leftRoots.some((root) => item.certificates.some((other) => isSameAuthority(other, root))))
-                return item;
+            if (leftRoots.some((root) => includesAuthority(item.certificates, root))) return item;
             return new Date(inUseUntil) > now ? { ...item, until: inUseUntil } : [];
         }),
     ];
@@ -128,10 +132,6 @@ function describeNodes(
 ): readonly ChainInUse[] {
     const certificates = parseBundle(String(certificate));
     const [leaf] = certificates;
-    if (
-        leaf === undefined ||
-        known.some((chain) => chain.certificates.some((other) => isSameCertificate(other, leaf)))
-    )
-        return [];
+    if (leaf === undefined || known.some((chain) => includesCertificate(chain.certificates, leaf))) return [];
     return [{ certificates, user: `the nodes of ${String(serverName)}`, isOwn: false }];
 }

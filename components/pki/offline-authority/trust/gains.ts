@@ -5,8 +5,9 @@ import { listClauses } from "../../../../provider/shared/iam-statements";
 import type { ListSettings } from "../../../shared/access/gains";
 import { readAuthorities, readDomains, readList, readPatterns } from "../../../shared/access/setting-values";
 import type { OfflineAuthorityArgs } from "../args";
-import type { DeclaredTrust } from "./declared-trust";
+import { type DeclaredTrust, joinRoots } from "./declared-trust";
 import type { DeployedTrust } from "./deployed-trust";
+import { isOfSameAuthority } from "./lists";
 
 const WIDER = { so: "the next intermediate may issue for more" };
 const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust" };
@@ -22,7 +23,7 @@ export function compareTrust(
     deployed: DeployedTrust,
 ): ListSettings {
     const { permittedDnsDomains, permittedIpRanges } = intermediate;
-    const pems = deployed.roots.map(({ x509 }) => x509.toString()).join("");
+    const pems = joinRoots(deployed.roots);
     // The first deployment takes several runs, of which one brings the first root.
     const roots = pems === "" ? undefined : { value: pems };
     return (read) => {
@@ -63,7 +64,7 @@ export function compareTrust(
 /** Lists the certificates that no CRL revokes any more. A CRL that leaves with its CA does not count. */
 function listUnrevoked({ chain, roots, lists }: DeclaredTrust, deployed: DeployedTrust): string[] {
     return deployed.lists.flatMap((last) => {
-        const next = lists.find(({ issuer, keyId }) => issuer.equals(last.issuer) && keyId === last.keyId);
+        const next = lists.find((list) => isOfSameAuthority(list, last));
         if (next === undefined && ![...chain, ...roots].some((ca) => isSignedBy(last, ca))) return [];
         const lost = [...last.entries.keys()].filter((serial) => next?.entries.has(serial) !== true);
         return lost.map((serial) => `certificate ${formatSerialNumber(serial)}`);

@@ -80,8 +80,7 @@ export async function declareListBucket(
     parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
     if (bucketName === undefined) return [];
-    const inRegion = givenRegion === undefined ? {} : { region: givenRegion };
-    const place = { bucket: bucketName, ...inRegion };
+    const place = { bucket: bucketName, region: givenRegion };
     const children = await readChildren();
     const stored = children.find(
         ({ suffix, outputs }) => suffix === "lists" && outputs.bucket === bucketName,
@@ -107,6 +106,7 @@ export async function declareListBucket(
         // The stored id has no region, so Pulumi would take the import id for another bucket.
         ...(adopt && stored === undefined && { import: importId }),
     });
+    const inBucket = { bucket, region: givenRegion };
     const [, namedRegion] = /\.s3\.(?:dualstack\.)?([a-z0-9-]+)\.amazonaws\./.exec(folder) ?? [];
     region.apply((actual: string | undefined) => {
         if (namedRegion !== undefined && actual !== undefined && actual !== namedRegion)
@@ -119,8 +119,7 @@ export async function declareListBucket(
     const access = new (aws("s3/bucketPublicAccessBlock").BucketPublicAccessBlock)(
         `${name}-lists-access`,
         {
-            bucket,
-            ...inRegion,
+            ...inBucket,
             blockPublicAcls: true,
             ignorePublicAcls: true,
             blockPublicPolicy: false,
@@ -133,8 +132,7 @@ export async function declareListBucket(
         // Named after the object, not the label: after a rename, deleting the old resource would delete the same object.
         const key = new URL(url).pathname.slice(1);
         const object = {
-            bucket,
-            ...inRegion,
+            ...inBucket,
             key,
             contentBase64: der,
             contentType: "application/pkix-crl",
@@ -144,11 +142,7 @@ export async function declareListBucket(
     });
     const { BucketPolicy } = aws("s3/bucketPolicy");
     return [
-        new BucketPolicy(
-            `${name}-lists-policy`,
-            { bucket, ...inRegion, policy },
-            { ...options, dependsOn: access },
-        ),
+        new BucketPolicy(`${name}-lists-policy`, { ...inBucket, policy }, { ...options, dependsOn: access }),
         ...objects,
     ];
 }

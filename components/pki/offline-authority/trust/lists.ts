@@ -17,7 +17,7 @@ import {
 } from "../../../../provider/pki/x509/issuance";
 import { sequence } from "../../../../provider/pki/x509/der-writer";
 import type { RegisteredTrust } from "../../stack-trust";
-import { isSignedBy } from "../../../../provider/pki/x509/revocation-list";
+import { isSignedBy, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
 import { formatListProperty, type DeclaredTrust, type LabelledList } from "./declared-trust";
 import type { AddressedList, DeployedTrust } from "./deployed-trust";
 import { chooseWording, nameArgument } from "../../../../provider/shared/text/naming";
@@ -83,10 +83,7 @@ export function findConflicts(
     return lists.flatMap((list) =>
         others
             .filter((other) =>
-                other.lists.some(
-                    ({ issuer, keyId, der }) =>
-                        issuer.equals(list.issuer) && keyId === list.keyId && !der.equals(list.der),
-                ),
+                other.lists.some((each) => isOfSameAuthority(each, list) && !each.der.equals(list.der)),
             )
             .map(({ name }) => ({
                 property: formatListProperty(list),
@@ -129,10 +126,12 @@ function findAddress(
     if (authority !== undefined) return getListAddress(folder, authority);
     if (known.some((certificate) => getIssuerKeyIdentifier(certificate) === list.keyId)) return undefined;
     // The stack no longer has the certificate of a former intermediate, but other stacks may still depend on its list.
-    const predecessor = deployed.lists.find(
-        ({ issuer, keyId }) => issuer.equals(list.issuer) && keyId === list.keyId,
-    );
+    const predecessor = deployed.lists.find((other) => isOfSameAuthority(other, list));
     return predecessor && folder + getFileName(predecessor);
+}
+
+export function isOfSameAuthority(a: RevocationList, b: RevocationList): boolean {
+    return a.issuer.equals(b.issuer) && a.keyId === b.keyId;
 }
 
 export function getFileName({ url }: Pick<AddressedList, "url">): string {

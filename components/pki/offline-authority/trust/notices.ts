@@ -1,7 +1,6 @@
 /** Words what a deployment of an OfflineAuthority leaves to do: hand-overs, replaced keys, and the steps to a new root. */
 import { findHandover } from "../../../../provider/pki/history/handover";
 import {
-    hasSameKey,
     isAccepted,
     isListed,
     listKnownCertificates,
@@ -19,8 +18,9 @@ import { joinChain, type ChainHistory } from "../../../../provider/pki/replaced-
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import {
     formatCertificate,
+    hasSameKey,
+    includesCertificate,
     isSameAuthority,
-    isSameCertificate,
     parseBundle,
 } from "../../../../provider/pki/x509/issuance";
 import type { DeclaredTrust } from "./declared-trust";
@@ -102,10 +102,7 @@ function describeReplacedKeys(
 ): readonly string[] {
     const before = parseBundle(joinChain(deployed.history?.certificates ?? {}));
     return working
-        .filter(
-            ({ tier, certificate }) =>
-                tier !== "root" && before.some((old) => isSameCertificate(old, certificate)),
-        )
+        .filter(({ tier, certificate }) => tier !== "root" && includesCertificate(before, certificate))
         .filter(({ certificate }) => !declared.chain.some((other) => hasSameKey(other, certificate)))
         .map((item) => {
             // VaultPki may move in this same deployment, so it is not known yet for how long its leaves need the key.
@@ -122,6 +119,8 @@ function describeRevokedKeys(
     working: readonly KnownCertificate[],
     view: TrustView,
 ): readonly string[] {
+    const before = parseBundle(joinChain(deployed.history?.certificates ?? {}));
+    const added = declared.chain.filter((certificate) => !includesCertificate(before, certificate));
     const warnings = view.known
         .filter(({ certificate }) => isListed(certificate, view.lists))
         .flatMap(({ certificate, tier }) => {
@@ -133,24 +132,13 @@ function describeRevokedKeys(
                 return `A certificate of the ${tier} is revoked, but its key still works with ${others.length === 1 ? "another one" : `${others.length} others`}. To revoke the key, ${revoke}`;
             // Revoking a certificate after its renewal is fine, so this is only printed for the change itself.
             const isNew =
-                !isListed(certificate, deployed.settled.lists) || isAdded(current, declared, deployed);
+                !isListed(certificate, deployed.settled.lists) ||
+                includesCertificate(added, current.certificate);
             return isNew
                 ? `${formatCertificate(current.certificate)} has the key of a revoked certificate. If that key has leaked, raise ${quoteArgument("generation")}, sign the new CSR, ${revoke}`
                 : [];
         });
     return [...new Set(warnings)];
-}
-
-function isAdded(
-    { certificate }: KnownCertificate,
-    { chain }: DeclaredTrust,
-    { history }: DeployedTrust,
-): boolean {
-    const before = parseBundle(joinChain(history?.certificates ?? {}));
-    return (
-        chain.some((each) => isSameCertificate(each, certificate)) &&
-        !before.some((each) => isSameCertificate(each, certificate))
-    );
 }
 
 /** A run cannot know that it will finish, so it only names the step after those of earlier runs. */
@@ -161,7 +149,7 @@ function describeRoots({ declared, deployed }: PlannedChange, { known }: TrustVi
     const identify = (roots: DeclaredTrust["roots"]): string =>
         roots.map(({ x509 }) => x509.fingerprint256).join();
     if (identify(before) !== identify(declared.roots)) {
-        const added = declared.roots.filter((root) => !before.some((old) => isSameCertificate(old, root)));
+        const added = declared.roots.filter((root) => !includesCertificate(before, root));
         const deadline =
             before[0] === undefined ? "" : `, and by ${formatTime(before[0].notAfter)} at the latest`;
         return [

@@ -5,13 +5,14 @@ import { formatRootListRemoval } from "../../../../provider/pki/trust-record";
 import {
     formatCertificate,
     getShortFingerprint,
+    includesAuthority,
+    includesCertificate,
     isIssuedBy,
-    isSameAuthority,
-    isSameCertificate,
     parseBundle,
 } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { formatSerialNumber, isRevoked, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
+import { groupBy } from "../../../../provider/shared/group-by";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { locatePage } from "../../../../provider/shared/manual";
 import { nameArgument, quoteArgument } from "../../../../provider/shared/text/naming";
@@ -54,9 +55,8 @@ export function findOutages(change: TrustChange): readonly Outage[] {
 function findUntrustedRoot({ declared: { root }, deployed }: TrustChange): readonly Outage[] {
     const isServing = deployed.chains.some(({ isOwn }) => isOwn);
     const settled = [...parseBundle(deployed.history?.certificates.root ?? ""), ...deployed.settled.roots];
-    if (root === undefined || !isServing || settled.some((trusted) => isSameAuthority(trusted, root)))
-        return [];
-    const isStarted = deployed.roots.some((trusted) => isSameAuthority(trusted, root));
+    if (root === undefined || !isServing || includesAuthority(settled, root)) return [];
+    const isStarted = includesAuthority(deployed.roots, root);
     return [
         {
             property: "signed.root",
@@ -74,8 +74,7 @@ function findDroppedRoots({ declared, deployed }: TrustChange): readonly Outage[
     if (declared.root === undefined) return [];
     return deployed.roots.flatMap((root) => {
         const chains = deployed.chains.filter((chain) => dependsOn(chain, root));
-        if (chains.length === 0 || declared.roots.some((trusted) => isSameAuthority(trusted, root)))
-            return [];
+        if (chains.length === 0 || includesAuthority(declared.roots, root)) return [];
         return {
             property: "trustedRoots",
             problem: `The root ${formatCertificate(root)} would no longer be trusted, but is still used by ${formatUsers(chains)}.`,
@@ -97,8 +96,7 @@ function findRevocationsInUse({ declared, lists, deployed }: TrustChange): reado
         .flatMap((certificate) => {
             const list = lists.find((candidate) => isRevoked(certificate, candidate));
             if (list === undefined) return [];
-            const hasIt = ({ certificates }: ChainInUse) =>
-                certificates.some((other) => isSameCertificate(other, certificate));
+            const hasIt = ({ certificates }: ChainInUse) => includesCertificate(certificates, certificate);
             const isCurrentIn = (chain: ChainInUse) => chain.until === undefined && hasIt(chain);
             const wasRevoked = deployed.lists.some((candidate) => isRevoked(certificate, candidate));
             if (wasRevoked && !chains.some(isCurrentIn)) return [];
@@ -193,11 +191,8 @@ function dependsOn({ certificates }: ChainInUse, root: ParsedCertificate): boole
 
 /** Names each user once, with the time at which its last chain goes out of use, if that is known. */
 function formatUsers(chains: readonly ChainInUse[]): string {
-    const users = [...new Set(chains.map(({ user }) => user))].map((user) => {
-        const ends = chains
-            .filter((chain) => chain.user === user)
-            .map(({ until = "" }) => until)
-            .sort();
+    const users = [...groupBy(chains, ({ user }) => user)].map(([user, own]) => {
+        const ends = own.map(({ until = "" }) => until).sort();
         return ends.includes("")
             ? user
             : `${user} (until ${String(ends.at(-1)).slice(0, 16)}Z at the latest)`;

@@ -7,7 +7,7 @@ import { compareWithChildren, reportGains } from "../../../shared/access/gains";
 import type { DeployedContext } from "../../../shared/labels";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
-import type { DeclaredTrust } from "./declared-trust";
+import { type DeclaredTrust, joinRoots } from "./declared-trust";
 import { readDeployedTrust, type DeployedTrust } from "./deployed-trust";
 import { compareTrust } from "./gains";
 import { declareListBucket } from "./list-bucket";
@@ -67,8 +67,4 @@ function planRecords(
         [record.roots, ...record.lists.map(({ url, der }) => url + der).sort()].join();
     const isChanged = latest.roots !== "" && identify(latest) !== identify(planned);
     return [{ ...planned, revision: isChanged ? (latest.revision ?? 1) + 1 : latest.revision }];
-}
-
-function joinRoots(roots: DeclaredTrust["roots"]): string {
-    return roots.map(({ x509 }) => x509.toString()).join("");
 }

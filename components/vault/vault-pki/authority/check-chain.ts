@@ -8,6 +8,9 @@ import { summarizeTrust, trustRecordSchema, type RecordedTrust } from "../../../
 import {
     formatCertificate,
     getShortFingerprint,
+    hasSameKey,
+    includesAuthority,
+    includesCertificate,
     isSameAuthority,
     isSameCertificate,
     parseBundle,
@@ -15,7 +18,6 @@ import {
 import { parseCertificate, type ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { isRevoked, parseRevocationList } from "../../../../provider/pki/x509/revocation-list";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { hasSameKey } from "../../../../provider/pki/history/known-certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument, nameComponent, withNaming } from "../../../../provider/shared/text/naming";
@@ -41,7 +43,7 @@ export function checkNewChain(
             joinChain(chainHistorySchema.safeParse(child?.outputs).data?.certificates ?? {}),
         );
         const added = parseBundle(certificate + parents.intermediate).filter(
-            (candidate) => !deployed.some((other) => isSameCertificate(candidate, other)),
+            (candidate) => !includesCertificate(deployed, candidate),
         );
         throwIfFailures(kind, name, findRevoked(added, records));
         const note = describeNewIssuer(deployed[0], parseCertificate(certificate));
@@ -105,10 +107,6 @@ function findUntrusted(
             property: "signed.root",
             reason: `Clients do not trust the new root ${formatCertificate(root)} yet. ${withNaming(naming, () => formatTrustStep(name, token))}`,
         }));
-}
-
-function includesAuthority(roots: readonly ParsedCertificate[], root: ParsedCertificate): boolean {
-    return roots.some((trusted) => isSameAuthority(trusted, root));
 }
 
 /** Names the arguments of the authority, whose user may differ from the issuer's. */
