@@ -92,13 +92,21 @@ export function addUnsettled(
 }
 
 /** Also reports the components whose update did not finish, but has not changed who gets in. */
-export function reportUnsettled({ state }: StateDetails, unsettled: Unsettled): readonly Finding[] {
+export function reportUnsettled(
+    { state, components }: StateDetails,
+    unsettled: Unsettled,
+): readonly Finding[] {
     const byParent = groupBy(filterByToken(state.resources, "shared:Refusal"), ({ parent = "" }) => parent);
+    // An anchor is a component.
+    const owned = [
+        ...state.resources.flatMap(({ urn, isExternal }) => (isExternal ? [] : urn)),
+        ...components,
+    ]
+        .map(parseUrn)
+        .map(({ types, name }) => ({ types, name, type: types.slice(types.lastIndexOf("$") + 1) }));
     const unfinished = [...byParent].flatMap(([urn, entries]) => {
         const types = `${parseUrn(urn).types}$`;
-        const below = state.resources.filter(
-            (each) => each.isExternal !== true && parseUrn(each.urn).types.startsWith(types),
-        );
+        const below = owned.filter((each) => each.types.startsWith(types));
         return listUnfinished(entries, new Set(below.map(identifyChild))).length > 0 ? urn : [];
     });
     return [...new Set([...unsettled.keys(), ...unfinished])].map((urn) => ({

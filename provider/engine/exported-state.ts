@@ -3,7 +3,7 @@ import { z } from "zod";
 import { PortcullisError } from "../shared/errors";
 import { parseJson } from "../shared/input/json";
 import type { Naming } from "../shared/text/naming";
-import { parseUrn, ATTEMPT_TYPE, IDENTITY_OUTPUT, mapNamings } from "./engine-names";
+import { parseUrn, ATTEMPT_TYPE, DECLARED_OUTPUT, IDENTITY_OUTPUT, mapNamings } from "./engine-names";
 
 const EXPORT_STATE_REMEDY = "Write it with `pulumi stack export --file state.json`.";
 
@@ -136,7 +136,10 @@ export function parseStateDetails(text: string, file: string): StateDetails {
         componentsWithoutOutputs: current
             .filter(
                 ({ custom, outputs }) =>
-                    !custom && Object.keys(outputs).every((name) => name === IDENTITY_OUTPUT),
+                    !custom &&
+                    Object.keys(outputs).every((name) =>
+                        [IDENTITY_OUTPUT, DECLARED_OUTPUT, "policyDigests"].includes(name),
+                    ),
             )
             .map(({ urn }) => urn),
         attempts: current
