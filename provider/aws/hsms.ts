@@ -39,10 +39,10 @@ export async function findHsmMismatch(
             remedy: "Run `pulumi refresh`, and then `pulumi up`.",
         };
     }
-    const others = hsms.map(({ HsmId }) => HsmId).filter((id) => !deployedIds.includes(id));
+    const others = hsms.map(({ HsmId = "" }) => HsmId).filter((id) => !deployedIds.includes(id));
     if (others.length === 0) return undefined;
     const problem = `The cluster ${clusterId} also has ${joinNames(others)}, which the state lacks, and AWS charges for.`;
-    const own = hsms.filter(({ HsmId }) => deployedIds.includes(HsmId));
+    const own = hsms.filter(({ HsmId = "" }) => deployedIds.includes(HsmId));
     if (own.length === 0 || own.some(({ State }) => State !== "ACTIVE")) {
         const remedy =
             "Delete none while the stack's own HSMs are missing or not active, or keys may be lost. Run `pulumi up --refresh`, and check again later.";

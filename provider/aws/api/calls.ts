@@ -4,6 +4,7 @@ import type * as Iam from "@aws-sdk/client-iam";
 import type * as Ec2 from "@aws-sdk/client-ec2";
 import type * as AutoScaling from "@aws-sdk/client-auto-scaling";
 import type * as LoadBalancing from "@aws-sdk/client-elastic-load-balancing-v2";
+import type * as CloudHsm from "@aws-sdk/client-cloudhsm-v2";
 import type * as Kms from "@aws-sdk/client-kms";
 import type * as SecretsManager from "@aws-sdk/client-secrets-manager";
 import type * as Lambda from "@aws-sdk/client-lambda";
@@ -18,7 +19,6 @@ import {
     isThrottled,
 } from "../../shared/https/aws-client";
 import { readBody } from "../../shared/https/send-request";
-import { loadCloudHsmSdk, type CloudHsmSdk } from "./cloudhsm-client";
 import { collectXml } from "./xml-answer";
 
 /** By the prefix of their IAM actions. */
@@ -32,7 +32,7 @@ interface Sdks {
     secretsmanager: typeof SecretsManager;
     lambda: typeof Lambda;
     s3: typeof S3;
-    cloudhsm: CloudHsmSdk;
+    cloudhsm: typeof CloudHsm;
 }
 type Service = keyof Sdks;
 type Sdk<S extends Service> = Sdks[S];
@@ -52,7 +52,7 @@ const SERVICES: Record<Service, { client: string; isXml: boolean; load: () => Pr
         isXml: true,
         load: () => import("@aws-sdk/client-elastic-load-balancing-v2"),
     },
-    cloudhsm: { client: "CloudHsmClient", isXml: false, load: loadCloudHsmSdk },
+    cloudhsm: { client: "CloudHSMV2Client", isXml: false, load: () => import("@aws-sdk/client-cloudhsm-v2") },
     kms: { client: "KMSClient", isXml: false, load: () => import("@aws-sdk/client-kms") },
     lambda: { client: "LambdaClient", isXml: false, load: () => import("@aws-sdk/client-lambda") },
     s3: { client: "S3Client", isXml: false, load: () => import("@aws-sdk/client-s3") },
