@@ -125,9 +125,8 @@ export const HSM_CLUSTER: Life<Facts> = {
                 });
                 password = "greenmonkey54";
                 await assert.rejects(deploy().finally(allow), /It is connected/);
-                await stack.refresh();
-                await assert.rejects(deploy(), /should have given this password to KMS/);
-                for (password of ["purplemonkey53", "greenmonkey54"]) await deploy();
+                await assert.rejects(deploy(true), /should have given this password to KMS/);
+                for (password of ["purplemonkey53", "greenmonkey54"]) await deploy(true);
                 assert.doesNotMatch(
                     JSON.stringify(await stack.exportState({ showSecrets: false })),
                     /monkey5/,

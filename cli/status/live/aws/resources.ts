@@ -137,13 +137,21 @@ async function compareSecret(secret: ExportedResource, account: Account): Promis
     return declared ? differences : differences.map(({ text }) => added(text, command));
 }
 
+const permissionSchema = z.object({
+    statementId: z.string(),
+    action: z.string().nullish(),
+    principal: z.string().nullish(),
+    sourceArn: z.string().nullish(),
+    sourceAccount: z.string().nullish(),
+});
+
 /** Each statement of a function's policy is a resource of its own, which is recognised by its id. */
 async function compareFunction(lambda: ExportedResource, account: Account): Promise<Observations> {
     const { arn, aws, toCommand } = locate(lambda, account);
     const name = arn.slice(arn.lastIndexOf(":") + 1);
     const declared = filterByType(account.stack, "aws:lambda/permission:Permission")
         .filter(({ outputs }) => outputs.function === arn || outputs.function === name)
-        .map((permission) => parseOutputs(permission, z.object({ statementId: z.string() })).statementId);
+        .map((permission) => parseOutputs(permission, permissionSchema));
     const live = await aws.call("lambda", "GetPolicy", { FunctionName: name });
     // Lambda answers "not found" both for a function without a policy, and for one that is gone.
     if (live === undefined && (await aws.call("lambda", "GetFunction", { FunctionName: arn })) === undefined)
@@ -152,11 +160,20 @@ async function compareFunction(lambda: ExportedResource, account: Account): Prom
     const statements = live ? statementsSchema.parse(tryParseJson(live.Policy ?? "")).Statement : [];
     const subject = `The policy of ${arn}`;
     return [
-        ...declared
-            .filter((id) => !statements.some(({ Sid }) => Sid === id))
-            .map((id) => changed(`${subject} has lost the statement ${id}.`)),
+        ...declared.flatMap(({ statementId, ...values }) => {
+            const statement = statements.find(({ Sid }) => Sid === statementId);
+            if (statement === undefined) return changed(`${subject} has lost the statement ${statementId}.`);
+            // Lambda turns an account's id into an ARN, and each other value is one whole string.
+            const has = (value: string) =>
+                [`"${value}"`, `:iam::${value}:root"`].some((text) =>
+                    JSON.stringify(statement).includes(text),
+                );
+            return Object.values(values).flatMap((value) =>
+                value && !has(value) ? changed(`${subject} has lost ${value} from ${statementId}.`) : [],
+            );
+        }),
         ...statements
-            .filter(({ Sid }) => !declared.includes(Sid))
+            .filter(({ Sid }) => !declared.some(({ statementId }) => statementId === Sid))
             .flatMap((Statement) => {
                 const flags = ["--function-name", name, "--statement-id", Statement.Sid];
                 return comparePolicies(subject, "", JSON.stringify({ Statement })).map(({ text }) =>

@@ -39,7 +39,7 @@ export interface Scenario<Facts> {
     /** Declares "first" with the change of `Life.lockout`. */
     declareLockout?(): void;
     /** Runs `Life.ownCase`, where "updated" is deployed. */
-    runOwnCase?(deployUpdated: () => Promise<unknown>, stack: EngineStack): Promise<void>;
+    runOwnCase?(deployUpdated: (refresh?: boolean) => Promise<unknown>, stack: EngineStack): Promise<void>;
 }
 
 export interface Surroundings {
@@ -103,8 +103,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             assert.deepEqual(await scenario.observe(), scenario.expected[version]);
         }
 
-        async function deploy(version: Version): Promise<RunResult> {
-            const result = await stack.up({ program: program(version), outputs: false });
+        async function deploy(version: Version, refresh = false): Promise<RunResult> {
+            const result = await stack.up({ program: program(version), outputs: false, refresh });
             await assertFacts(version);
             return result;
         }
@@ -178,9 +178,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 const key = [...findings.keys()].find((each) => each.endsWith(" drift")) ?? "";
                 assertFinding(findings, key, "attention", /trust policy of \S+ has gained .*AWS=\*/);
             });
-        }
 
-        if (life.component === "VaultBackup") {
             it("calls it unknown what a refresh gives back to a role that no gate has", async () => {
                 const RoleName = (await listRoles(aws)).find((name) => name.includes("restore"));
                 const [PolicyName] = listElements(
@@ -229,14 +227,13 @@ export function describeLife<Facts>(life: Life<Facts>): void {
             });
             const failure = await failureOf(stack.up({ program: program("updated") })).finally(allow);
             assert.match(failure.message, /Denied by the test/);
-            await stack.refresh();
-            await deploy("updated");
+            await deploy("updated", true);
         });
 
         if (life.ownCase !== undefined) {
             it(life.ownCase, async () => {
                 assert.ok(scenario.runOwnCase !== undefined);
-                await scenario.runOwnCase(() => deploy("updated"), stack);
+                await scenario.runOwnCase((refresh) => deploy("updated", refresh), stack);
             });
         }
 

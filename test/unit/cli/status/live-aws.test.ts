@@ -333,6 +333,20 @@ describe("the SSH components", () => {
         expect(JSON.stringify(finding)).toContain(phrase);
     });
 
+    const [Service, rule] = ["events.amazonaws.com", "arn:aws:events:eu-west-1:1:rule/renew"];
+    test.each([
+        ["ok", "as deployed", { Service }, rule],
+        ["attention", `has lost ${Service} from renew`, "*", rule],
+        ["attention", `has lost ${rule} from renew`, { Service }, `${rule}*`],
+    ])("have a function's permission that is %s: %s", async (state, phrase, Principal, source) => {
+        const outputs = { function: "signer", statementId: "renew", principal: Service, sourceArn: rule };
+        const permission = declare("aws:lambda/permission:Permission", outputs, parent);
+        const Statement = [{ Sid: "renew", Principal, Condition: { ArnLike: { "AWS:SourceArn": source } } }];
+        const policy = toJson({ Policy: JSON.stringify({ Statement }) });
+        const finding = await check([...resources, permission], { ...HEALTHY, policy });
+        expect([finding?.state, JSON.stringify(finding)]).toEqual([state, expect.stringContaining(phrase)]);
+    });
+
     const FLEET = { id: "fleet", tag: { key: "worker", value: "yes" }, document: "keys" };
     const SECRET = { RotationEnabled: true, VersionIdsToStages: { v1: ["AWSCURRENT"] } };
     const listInstances = (...ids: string[]) => {
