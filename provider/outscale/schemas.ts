@@ -57,17 +57,18 @@ export const protectionFields = {
     clientCertificates: z.array(clientCertificateSchema).default([]),
 };
 
-/** `protectionFields`, plus `plan`: the name of an ApiAccessPlan resource that supplies those fields instead. */
-export const protectionOrPlanFields = { ...protectionFields, plan: z.string().optional() };
+/** The certificates that the provider may present. `plan` names an ApiAccessPlan resource that supplies them instead. */
+export const certificateFields = {
+    clientCertificates: protectionFields.clientCertificates,
+    plan: z.string().optional(),
+};
 
-export interface ProtectionInputs {
-    readonly protect: z.output<typeof identitySchema>[];
-    readonly clientCertificates: z.output<typeof clientCertificateSchema>[];
-}
+/** The plan then supplies `protect` too. */
+export const protectionOrPlanFields = { ...protectionFields, ...certificateFields };
 
-export interface ProtectionOrPlanInputs extends ProtectionInputs {
-    readonly plan?: string | undefined;
-}
+export type ProtectionInputs = Readonly<z.output<z.ZodObject<typeof protectionFields>>>;
+export type CertificateInputs = Readonly<z.output<z.ZodObject<typeof certificateFields>>>;
+export type ProtectionOrPlanInputs = ProtectionInputs & CertificateInputs;
 
 /** Builds the schema of a list of strings that defaults to empty and drops duplicates. */
 export const stringSetSchema = (item: z.ZodType<string, string>): z.ZodType<string[], string[] | undefined> =>

@@ -2,10 +2,11 @@
  * Stores each certificate only once in a resource's state: `pack` replaces PEMs with fingerprints and adds a lookup
  * table, and `unpack` reverses that. This keeps states small, and a preview shows a changed certificate in one line.
  */
-import { PortcullisError } from "../shared/errors";
+import { tryOrUndefined } from "../shared/errors";
 import { hasUnknown } from "../engine/inputs";
 import { UNKNOWN, type StorageCodec } from "../engine/resource";
 import { fingerprintSha1 } from "../pki/x509/pem";
+import { mapValues } from "../shared/group-by";
 
 type Properties = Readonly<Record<string, unknown>>;
 
@@ -25,12 +26,7 @@ const PACKED_LISTS = ["protect", "rules"];
  */
 function tryFingerprint(value: string): string | undefined {
     if (!value.startsWith("-----BEGIN CERTIFICATE-----")) return undefined;
-    try {
-        return fingerprintSha1(value);
-    } catch (error) {
-        if (error instanceof PortcullisError) return undefined;
-        throw error;
-    }
+    return tryOrUndefined(() => fingerprintSha1(value));
 }
 
 /**
@@ -70,15 +66,12 @@ function unpack(properties: Properties): Properties {
 function mapCertificates(properties: Properties, convert: (value: unknown) => unknown): Properties {
     const convertEntry = (entry: unknown): unknown => {
         if (typeof entry !== "object" || entry === null || Array.isArray(entry)) return entry;
-        return Object.fromEntries(
-            Object.entries(entry).map(([key, value]: [string, unknown]) => {
-                if (key === PEM_KEY) return [key, convert(value)];
-                return [key, key === PEM_LIST_KEY && Array.isArray(value) ? value.map(convert) : value];
-            }),
-        );
+        return mapValues({ ...entry }, (value: unknown, key) => {
+            if (key === PEM_KEY) return convert(value);
+            return key === PEM_LIST_KEY && Array.isArray(value) ? value.map(convert) : value;
+        });
     };
-    const entries = Object.entries(properties).map(([key, value]): [string, unknown] => {
-        return [key, PACKED_LISTS.includes(key) && Array.isArray(value) ? value.map(convertEntry) : value];
-    });
-    return Object.fromEntries(entries);
+    return mapValues(properties, (value, key) =>
+        PACKED_LISTS.includes(key) && Array.isArray(value) ? value.map(convertEntry) : value,
+    );
 }

@@ -10,9 +10,7 @@ import { isPermissionDenied } from "./api/errors";
 import { runIfOnline } from "./binding/online";
 import { readStack } from "./binding/stack-records";
 import { getResourceApi } from "./lockout/fallback-certificates";
-import type { ProtectionOrPlanInputs } from "./schemas";
-
-type ApiInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
+import type { CertificateInputs } from "./schemas";
 
 /** Resolves to undefined in a preview that cannot ask the account. */
 type ReadAccount = <T>(work: (api: OutscaleApi) => Promise<T>) => Promise<T | undefined>;
@@ -32,7 +30,7 @@ export interface Takeover<Inputs> {
     ) => Promise<Message | undefined>;
 }
 
-export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs>(
+export function withTakeoverCheck<Inputs extends CertificateInputs, State extends Inputs>(
     type: ResourceType<Inputs, State, OutscaleApi>,
     { findId, review }: Takeover<Inputs>,
 ): ResourceType<Inputs, State, OutscaleApi> {
@@ -62,12 +60,12 @@ export function withTakeoverCheck<Inputs extends ApiInputs, State extends Inputs
 }
 
 function createReader(
-    { clientCertificates, plan }: PlannedInputs<ApiInputs>,
+    { clientCertificates, plan }: PlannedInputs<CertificateInputs>,
     context: Context<OutscaleApi>,
 ): ReadAccount {
-    const inputs: PlannedInputs<ApiInputs> = { clientCertificates, plan };
+    const inputs: PlannedInputs<CertificateInputs> = { clientCertificates, plan };
     return async (work) =>
-        isKnown<ApiInputs>(inputs)
+        isKnown<CertificateInputs>(inputs)
             ? runIfOnline(context, (online) => work(getResourceApi(online, inputs)))
             : undefined;
 }

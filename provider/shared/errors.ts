@@ -94,3 +94,20 @@ export function invalidInput(
 export function getBareProblem(error: PortcullisError): string {
     return bareProblems.get(error) ?? error.problem;
 }
+
+/** Returns the result of `work`, or undefined if that throws one of this package's errors. */
+export function tryOrUndefined<T>(work: () => T): T | undefined {
+    try {
+        return work();
+    } catch (error) {
+        if (error instanceof PortcullisError) return undefined;
+        throw error;
+    }
+}
+
+/** Returns a handler for `catch` that gives undefined for an expected error, and throws any other. */
+export function ignoreIf(isExpected: (error: unknown) => boolean): (error: unknown) => undefined {
+    return (error) => {
+        if (!isExpected(error)) throw error;
+    };
+}

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import type { AccountMfaArgs } from "./args";
-import type { Client } from "./clients";
+import { createClients, type Client } from "./clients";
 import { reportCredentialChanges } from "./credential-changes";
 import { createBundles, createProfiles } from "./profiles-and-bundles";
 import { buildSavedOutputHints } from "./hints";
@@ -11,7 +11,7 @@ import { validateComponentOptions } from "./options";
 import { createPlan } from "./plan";
 import { withMaskedSecrets } from "./secrets";
 import { createAccessKeys, prepareTrustedSession, requireTrustedSession } from "./session";
-import { createCertificates } from "./setup";
+import type { Setup } from "./setup";
 import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRules } from "./close-account";
 import {
     trackActiveKeys,
@@ -21,6 +21,8 @@ import {
     warnAboutSettings,
 } from "./warnings";
 import { Component } from "../../shared/component";
+import { createAuthorities } from "./authority";
+import { chooseOperator } from "./operator";
 import { accountSchema } from "./schema";
 import { listValidCertificates, type ValidClientCertificate } from "./outputs/valid-certificates";
 
@@ -80,7 +82,10 @@ export class AccountMfa extends Component {
         const savedOutputs = readSavedOutputs(this, context.readChildren);
         const hints = buildSavedOutputHints(this, context, Object.keys(settings.clients), opts, savedOutputs);
 
-        const setup = createCertificates({ name, args: settings, parent: this }, savedOutputs, hints);
+        const authorities = createAuthorities(name, settings.authority, this, hints);
+        const clients = createClients(name, settings.clients, authorities.issuer, this);
+        const operator = chooseOperator(settings, clients, savedOutputs);
+        const setup: Setup = { name, args: settings, parent: this, authorities, clients, operator };
         const plan = createPlan(setup, hints, context.readChildren);
         const { caIds, rules } = createAccessRules(setup, plan);
         const sessionBaseline = prepareTrustedSession(setup, plan);
@@ -92,10 +97,10 @@ export class AccountMfa extends Component {
         createProfiles(setup, accessKeys, policy ?? finalProof);
         this.bundles = createBundles(setup);
 
-        this.authorityPems = pulumi.output(setup.authorities.accepted.map((ca) => ca.certificatePem));
+        this.authorityPems = pulumi.output(authorities.accepted.map((ca) => ca.certificatePem));
         this.caIds = pulumi.output(caIds);
         this.ruleIds = pulumi.output(Object.fromEntries(rules.map((rule) => [rule.name, rule.ruleId])));
-        this.certificates = toCertificatesOutput(setup.clients);
+        this.certificates = toCertificatesOutput(clients);
         this.validCertificates = listValidCertificates(setup, plan.certificateList, savedOutputs);
         this.accessKeys = toAccessKeysOutput(accessKeys);
         this.otherRules = finalProof.otherRules;

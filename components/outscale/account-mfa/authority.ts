@@ -3,7 +3,7 @@
  * generation is a numbered authority; the previous one stays accepted during a rotation (docs/adr/0004).
  */
 import * as pulumi from "@pulumi/pulumi";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { PortcullisError, tryOrUndefined } from "../../../provider/shared/errors";
 import { CertificateAuthority, type KeyFileArgs } from "../../../provider/pki/classes/certificate-authority";
 import { keyMatchesCertificate } from "../../../provider/pki/x509/keys";
 import { warn } from "../../shared/warn";
@@ -134,14 +134,8 @@ function findCertificateForKey(
     key: pulumi.Input<string>,
     accepted: readonly AcceptedAuthority[],
 ): pulumi.Output<string> {
-    const matches = (privateKeyPem: string, pem: string): boolean => {
-        try {
-            return keyMatchesCertificate(privateKeyPem, pem);
-        } catch (error) {
-            if (error instanceof PortcullisError) return false;
-            throw error;
-        }
-    };
+    const matches = (privateKeyPem: string, pem: string) =>
+        tryOrUndefined(() => keyMatchesCertificate(privateKeyPem, pem));
     const pems = pulumi.output(accepted.map(({ certificatePem }) => certificatePem));
     // The result is a public certificate, so it must not inherit the key's secrecy.
     const inputs = pulumi.all([pulumi.unsecret(pulumi.output(key)), pems]);

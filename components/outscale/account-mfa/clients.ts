@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readCommonName } from "../../../provider/pki/x509/chain";
 import { fingerprintSha1 } from "../../../provider/pki/x509/pem";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { tryOrUndefined } from "../../../provider/shared/errors";
 import type {
     PresentedCertificateArgs,
     ProtectedIdentityArgs,
@@ -52,13 +52,7 @@ function useExistingCertificate(name: string, { certificatePem, privateKeyPem }:
 
 /** Returns "" if the certificate is invalid (the provider reports that later) or missing (under Pulumi's mocks). */
 function certificateFieldOrEmpty(pem: unknown, readField: (pem: string) => string | undefined): string {
-    if (typeof pem !== "string") return "";
-    try {
-        return readField(pem) ?? "";
-    } catch (error) {
-        if (error instanceof PortcullisError) return "";
-        throw error;
-    }
+    return typeof pem === "string" ? (tryOrUndefined(() => readField(pem)) ?? "") : "";
 }
 
 function issueCertificate(

@@ -104,16 +104,10 @@ async function listClientChanges(
             pem === undefined
                 ? before !== undefined && before.csrPem === undefined
                 : key === "" || readKey(pem, isGiven) === key;
+        const otherKey = pem === UNKNOWN ? "a private key that is not known yet" : "another private key";
         return [
-            ...(isSameKey
-                ? []
-                : [
-                      {
-                          who,
-                          gain: `with ${pem === UNKNOWN ? "a private key that is not known yet" : "another private key"}`,
-                      },
-                  ]),
-            ...(isGiven ? [] : [{ who, gain: describeLongerValidity(before, validity) }]),
+            { who, gain: isSameKey ? undefined : `with ${otherKey}` },
+            { who, gain: isGiven ? undefined : describeLongerValidity(before, validity) },
         ];
     });
     return (await Promise.all(changes)).flat();
@@ -161,15 +155,13 @@ async function listAuthorityChanges(
         (number) => authority.privateKeyFile && number < newest && !numbers.includes(number),
     );
     const { validity } = await resolve({ validity: authority.validity });
+    const gain =
+        validity === undefined
+            ? undefined
+            : describeLongerValidity(deployed.get(`authority-${newest}`), validity);
     return [
         ...moved,
-        {
-            who: "the CA",
-            gain:
-                validity === undefined
-                    ? undefined
-                    : describeLongerValidity(deployed.get(`authority-${newest}`), validity),
-        },
+        { who: "the CA", gain },
         ...returning.map((number) => ({
             who: `generation ${number} of the CA`,
             gain: "with its earlier certificates, if its key file still exists",

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { SdkProfile } from "../../../provider/outscale/classes/sdk-profile";
 import { Pkcs12Bundle } from "../../../provider/pki/classes/pkcs12-bundle";
+import { mapValues } from "../../../provider/shared/group-by";
 import type { KeyPairArgs } from "./args";
 import { findAccessKey, findClientWithKey } from "./references";
 import { UNPROTECTED } from "./options";
@@ -28,13 +29,12 @@ export function createProfiles(
 
 /** Returns the PKCS#12 bundles in base64, by client name. */
 export function createBundles({ name, args, parent, clients }: Setup): pulumi.Output<Record<string, string>> {
-    const entries = Object.entries(args.bundles).map(([client, bundleArgs]) => {
+    const bundles = mapValues(args.bundles, (bundleArgs, client) => {
         const { certificatePem, privateKeyPem } = findClientWithKey(client, clients, "bundles");
         const inputs = { ...bundleArgs, certificatePem, privateKeyPem };
-        const bundle = new Pkcs12Bundle(`${name}-bundle-${client}`, inputs, { parent, ...UNPROTECTED });
-        return [client, bundle.pkcs12] as const;
+        return new Pkcs12Bundle(`${name}-bundle-${client}`, inputs, { parent, ...UNPROTECTED }).pkcs12;
     });
-    return pulumi.secret(Object.fromEntries(entries));
+    return pulumi.secret(bundles);
 }
 
 function resolveKeyPair(

@@ -1,7 +1,6 @@
 /** Derives AccountMfa's access rules from its arguments: those that it manages, and the account's default rules. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { RecordedRule } from "../../../provider/outscale/rule/recorded-rule";
-import { COCKPIT_RULE, ALLOW_ALL_RULE } from "./default-rules";
 import { EVERYBODY } from "../../../provider/shared/access/table";
 import type { PlannedRuleArgs } from "../../../provider/outscale/classes/api-access-plan";
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
@@ -139,3 +138,17 @@ function getAddressOnlyRanges(rule: RecordedRule | undefined): string[] {
     const { caIds = [], ipRanges = [] }: Partial<RecordedRule> = rule ?? {};
     return caIds.length > 0 ? [] : [...ipRanges];
 }
+
+/**
+ * The rule that admits every IPv4 address, and requires no CA (`caIds`) or common name (`cns`). It is matched by these
+ * fields, because its description varies: "Allows all IPv4 domain" on older accounts, "Default Rule" on newer ones.
+ * Some regions do not have this rule.
+ */
+export const ALLOW_ALL_RULE = { ipRanges: ["0.0.0.0/0"], caIds: [] as string[], cns: [] as string[] };
+
+/** The rule of older accounts that admits Cockpit, OUTSCALE's web console. Cockpit's address varies by region. */
+export const COCKPIT_RULE = {
+    description: "Allows Outscale Cockpit of this region",
+    caIds: [] as string[],
+    cns: [] as string[],
+};

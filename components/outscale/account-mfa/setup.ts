@@ -1,10 +1,8 @@
-/** Declares the CAs and client certificates of AccountMfa, the component that protects an OUTSCALE account. */
+/** Defines what the steps of AccountMfa, the component that protects an OUTSCALE account, start from. */
 import type * as pulumi from "@pulumi/pulumi";
-import { createAuthorities, type Authorities } from "./authority";
-import { createClients, type Client } from "./clients";
-import type { HintArgs } from "./hints";
-import type { RawSavedOutputs } from "./outputs/saved-outputs";
-import { chooseOperator, type Operator } from "./operator";
+import type { Authorities } from "./authority";
+import type { Client } from "./clients";
+import type { Operator } from "./operator";
 import type { AccountSettings } from "./schema";
 
 /** The component's name and arguments, and the certificates that were derived from them. */
@@ -16,22 +14,4 @@ export interface Setup {
     readonly clients: readonly Client[];
     /** The client whose certificate Pulumi itself presents. */
     readonly operator: Operator;
-}
-
-/** @param hints extra inputs that pass the last deployment's outputs (`savedOutputs`) to the provider */
-export function createCertificates(
-    { name, args, parent }: Pick<Setup, "name" | "args" | "parent">,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
-    hints: HintArgs,
-): Setup {
-    const authorities = createAuthorities(name, args.authority, parent, hints);
-    const clients = createClients(name, args.clients, authorities.issuer, parent);
-    return {
-        name,
-        args,
-        parent,
-        authorities,
-        clients,
-        operator: chooseOperator(args, clients, savedOutputs),
-    };
 }

@@ -23,10 +23,8 @@ export function warnAboutSettings(component: pulumi.Resource): void {
     const hasOwnSettings =
         hasTestingMocks() || component.getProvider("portcullis:index:AccountMfa") !== undefined;
     // An inline program sees neither the environment nor the folder of its providers.
-    for (const message of hasOwnSettings || isInlineProgram()
-        ? []
-        : collectSettingsWarnings(readStackSetting))
-        warn(message, component);
+    if (hasOwnSettings || isInlineProgram()) return;
+    for (const message of collectSettingsWarnings(readStackSetting)) warn(message, component);
 }
 
 /** Warns in a first preview if no rule names the operator. Later, its certificate exists, and the plan checks that. */

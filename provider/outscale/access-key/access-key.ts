@@ -48,11 +48,10 @@ import {
     type KeySettings,
     type OwnedKey,
 } from "./account-keys";
-import { AnswerLost, type OutscaleApi } from "../api/client";
+import { AnswerLost, CACHED, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
-import { READ_CACHE_MS } from "../read-cache";
 import { nameArgument } from "../../shared/text/naming";
 
 export type { AccessKeyInputs, AccessKeyState };
@@ -129,7 +128,7 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
 
     async read(id, state, context) {
         const api = await getApiForRefresh(context, state);
-        const keys = await listKeysIfUserExists(api, state.userName, { maxAgeMs: READ_CACHE_MS });
+        const keys = await listKeysIfUserExists(api, state.userName, CACHED);
         const liveKey = findKey(keys, state.accessKeyId);
         const previousExists = findKey(keys, state.previous?.accessKeyId) !== undefined;
         if (liveKey === undefined) {

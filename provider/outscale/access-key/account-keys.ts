@@ -1,5 +1,6 @@
 /** Lists, creates, updates and removes OUTSCALE access keys, and protects the key that the provider itself uses. */
 import { PortcullisError } from "../../shared/errors";
+import { splitIntoBatches } from "../../shared/group-by";
 import { isPermissionDenied, OutscaleError } from "../api/errors";
 import type { AccessKey, AccessKeySecretKey, User } from "../api/calls";
 import type { CallOptions, OutscaleApi } from "../api/client";
@@ -36,11 +37,8 @@ export interface KeySettings {
 }
 
 function toOwnedKey(key: AccessKey, userName: KeyOwner): OwnedKey {
-    const normalizeDate = (text: string | undefined): string | undefined => {
-        const instant = text === undefined ? undefined : parseApiDate(text);
-        // An unparsable date is passed on unchanged, so that messages can show it and checks can reject it.
-        return instant?.toISOString() ?? text;
-    };
+    // An unparsable date is passed on unchanged, so that messages can show it and checks can reject it.
+    const normalizeDate = (text: string | undefined) => parseApiDate(text ?? "")?.toISOString() ?? text;
     const creationDate = normalizeDate(key.CreationDate);
     return {
         accessKeyId: key.AccessKeyId,
@@ -94,8 +92,7 @@ export async function listVisibleKeys(api: OutscaleApi): Promise<VisibleKeys> {
     // Without a user name, the API returns the caller's keys.
     const callerKeys = await listUserKeys(api, undefined);
     const eimUserKeys: OwnedKey[] = [];
-    for (let start = 0; start < users.length; start += MAX_CONCURRENT_CALLS) {
-        const batch = users.slice(start, start + MAX_CONCURRENT_CALLS);
+    for (const batch of splitIntoBatches(users, MAX_CONCURRENT_CALLS)) {
         const keyLists = await Promise.all(batch.map(({ UserName }) => listUserKeys(api, UserName)));
         eimUserKeys.push(...keyLists.flat());
     }
@@ -332,7 +329,7 @@ export async function findKeyFailure(
         } catch (error) {
             // A permission error shows that the key was authenticated.
             if (isPermissionDenied(error)) return undefined;
-            if (!(error instanceof OutscaleError) && !(error instanceof PortcullisError)) throw error;
+            if (!(error instanceof PortcullisError)) throw error;
             if (attempt >= MAX_TEST_ATTEMPTS) return error;
         }
         await sleep(attempt * 1_000);

@@ -1,10 +1,9 @@
 /** Finds what the state of an AccessKey lacks: a change by hand, or by an update that did not finish. */
 import { NOTHING_CHANGED, type Context, type DiffResult } from "../../engine/resource";
 import { toWarnings } from "../../shared/access/result";
-import type { OutscaleApi } from "../api/client";
+import { CACHED, type OutscaleApi } from "../api/client";
 import { isSameInstant } from "../dates";
 import { getResourceApi } from "../lockout/fallback-certificates";
-import { READ_CACHE_MS } from "../read-cache";
 import { listKeysIfUserExists, type KeySettings } from "./account-keys";
 import { findRevivals } from "./adoption";
 import type { AccessKeyInputs } from "./inputs";
@@ -16,7 +15,7 @@ export async function findKeyDrift(
     context: Context<OutscaleApi>,
 ): Promise<DiffResult> {
     const api = getResourceApi(context, inputs, state);
-    const keys = await listKeysIfUserExists(api, state.userName, { maxAgeMs: READ_CACHE_MS });
+    const keys = await listKeysIfUserExists(api, state.userName, CACHED);
     const live = keys.find(({ accessKeyId }) => accessKeyId === state.accessKeyId);
     if (live === undefined || hasSameSettings(live, state)) return NOTHING_CHANGED;
     if (findRevivals(live, state).length === 0)

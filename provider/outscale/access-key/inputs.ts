@@ -1,10 +1,10 @@
 /** Validates the inputs of the AccessKey resource, and fills in the rotation defaults. */
 import { z } from "zod";
 import { durationField, parseDuration } from "../../shared/duration";
-import { checkInputs, isKnown } from "../../engine/inputs";
+import { checkInputs } from "../../engine/inputs";
 import { UNKNOWN, type CheckFailure, type CheckResult, type PlannedInputs } from "../../engine/resource";
 import { parseApiDate, isSameInstant } from "../dates";
-import { protectionOrPlanFields } from "../schemas";
+import { certificateFields } from "../schemas";
 import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 /** The tag prefix of a key that is still being created, and whose secret Pulumi has not output yet. */
@@ -34,8 +34,7 @@ export const accessKeySchema = z.object({
         .default(""),
     inUse: z.array(z.string()).optional(),
     adoptId: z.string().optional(),
-    clientCertificates: protectionOrPlanFields.clientCertificates,
-    plan: protectionOrPlanFields.plan,
+    ...certificateFields,
 });
 
 /** The checked inputs. A key with a `lifetime` also has `rotateBefore` and `overlap`, unless `adoptId` is set. */
@@ -78,9 +77,10 @@ function findInputFailures(inputs: PlannedKey, now: Date, lastInputs: unknown): 
         );
     }
     if (typeof expirationDate === "string") {
-        const lastParsed = lastExpirationSchema.safeParse(lastInputs);
-        const isNewDate =
-            !lastParsed.success || !isSameInstant(lastParsed.data.expirationDate, expirationDate);
+        const isNewDate = !isSameInstant(
+            lastExpirationSchema.safeParse(lastInputs).data?.expirationDate,
+            expirationDate,
+        );
         if (isNewDate && (parseApiDate(expirationDate) ?? now) <= now) {
             return failWith(
                 "expirationDate",
@@ -120,9 +120,7 @@ function checkRotationFitsLifetime(
     { lifetime, rotateBefore, overlap }: PlannedKey,
     property: "lifetime" | "overlap" | "rotateBefore",
 ): readonly CheckFailure[] {
-    if (!isKnown<string | undefined>(lifetime) || !isKnown<string | undefined>(rotateBefore)) return [];
-    if (lifetime === undefined || rotateBefore === undefined) return [];
-    if (!isKnown<string | undefined>(overlap)) return [];
+    if (typeof lifetime !== "string" || typeof rotateBefore !== "string" || overlap === UNKNOWN) return [];
     const [lifetimeMs, rotateBeforeMs] = [parseDuration(lifetime), parseDuration(rotateBefore)];
     const overlapMs = overlap === undefined ? rotateBeforeMs : parseDuration(overlap);
     if (rotateBeforeMs + overlapMs < lifetimeMs) return [];

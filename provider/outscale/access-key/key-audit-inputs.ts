@@ -6,7 +6,7 @@ import { UNKNOWN, type CheckFailure, type CheckResult, type PlannedInputs } from
 import { accountRecordSchema } from "../policy/account-record";
 import { parseApiDate } from "../dates";
 import { maxExpirationSchema } from "../policy/inputs";
-import { protectionOrPlanFields, stringSetSchema } from "../schemas";
+import { certificateFields, stringSetSchema } from "../schemas";
 import { nameArgument, spellArgument } from "../../shared/text/naming";
 
 const dateOrLifetimeSchema = z
@@ -23,9 +23,7 @@ export const keyAuditSchema = z.object({
     // The account's original keys and policy, as an earlier audit found them.
     record: accountRecordSchema.optional(),
     triggers: z.array(z.string()).default([]),
-    clientCertificates: protectionOrPlanFields.clientCertificates,
-    // The name of an ApiAccessPlan resource that supplies the client certificates instead.
-    plan: protectionOrPlanFields.plan,
+    ...certificateFields,
 });
 
 /** `expire` maps key ids to dates or lifetimes, `remove` lists key ids, and changed `triggers` force a new audit. */
@@ -41,8 +39,7 @@ function findInputFailures(
     lastInputs: unknown,
 ): readonly CheckFailure[] {
     if (expire === UNKNOWN) return [];
-    const lastParsed = keyAuditSchema.pick({ expire: true }).safeParse(lastInputs);
-    const lastExpire = lastParsed.success ? lastParsed.data.expire : {};
+    const lastExpire = keyAuditSchema.pick({ expire: true }).safeParse(lastInputs).data?.expire ?? {};
     // An unchanged date may have passed since the last deployment, so only new dates must be in the future.
     const newPastDates = Object.entries(expire).filter(
         ([id, date]) =>

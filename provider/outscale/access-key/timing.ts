@@ -64,8 +64,9 @@ export function toPreviousKey(
 }
 
 /** Checks whether the previous key may be removed: its overlap has ended, or it has expired. */
-export function canRemovePreviousKey({ retiresAt, expirationDate }: PreviousKey, now: Date): boolean {
-    const hasPassed = (date: string | undefined): boolean =>
-        date !== undefined && now.getTime() >= Date.parse(date);
-    return hasPassed(retiresAt) || hasPassed(expirationDate);
+export function canRemovePreviousKey(
+    { retiresAt, expirationDate = retiresAt }: PreviousKey,
+    now: Date,
+): boolean {
+    return [retiresAt, expirationDate].some((date) => now.getTime() >= Date.parse(date));
 }

@@ -1,5 +1,6 @@
 /** Defines the request and response of each OUTSCALE API call that this package makes. */
 import { z } from "zod";
+import { canonicalJson } from "../../shared/canonical-json";
 import {
     accessKeySchema,
     accessKeySecretKeySchema,
@@ -91,4 +92,15 @@ export type CallKind = "read" | "change" | "create";
 export function classifyCall(call: CallName): CallKind {
     if (call.startsWith("Read")) return "read";
     return call.startsWith("Create") ? "create" : "change";
+}
+
+/** Returns canonical JSON. In access rules, empty values are omitted: the API expects that for an unset criterion. */
+export function serializeRequest<Name extends CallName>(call: Name, request: Calls[Name]["request"]): string {
+    if (call !== "CreateApiAccessRule" && call !== "UpdateApiAccessRule") return canonicalJson(request);
+    const nonEmptyEntries = Object.entries(request).filter(([, value]) => !isEmpty(value));
+    return canonicalJson(Object.fromEntries(nonEmptyEntries));
+}
+
+function isEmpty(value: unknown): boolean {
+    return value === "" || (Array.isArray(value) && value.length === 0);
 }

@@ -3,22 +3,20 @@
  * "identity" is the client certificate that a call presents, or the absence of one.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { describeKeySource } from "../settings/key-source";
-import type { OutscaleSettings } from "../settings/settings";
+import { describeKeySource, type OutscaleSettings } from "../settings/settings";
 import { AccountSession, getSharedSession } from "./account-session";
-import { classifyCall, type CallName, type Calls } from "./calls";
+import { classifyCall, serializeRequest, type CallName, type Calls } from "./calls";
 import { deliverCall, type DeliveryOptions } from "./delivery";
 import { EndpointUnreachable, isRefusedByRules } from "./errors";
 import { createHttpsTransport } from "./https-transport";
 import { createTlsIdentity, type ClientCertificate, type TlsIdentity } from "./identity";
 import { DEFAULT_RETRY_POLICY, type RetryPolicy } from "./retry";
 import type { Transport } from "./transport";
-import { serializeRequest } from "./request-body";
 
 export type { CallName, Calls } from "./calls";
 export { AnswerLost, EndpointUnreachable, isRefusedByRules, OutscaleError, UnusableAnswer } from "./errors";
 export type { ClientCertificate } from "./identity";
-export { createOnce, type CreateOnceOptions } from "./exactly-once";
+export { createOnce } from "./exactly-once";
 export type { RetryPolicy } from "./retry";
 export { TransportFailure } from "../../shared/https/failure";
 export type { Transport, TransportResponse, TransportRequest, TransportTls } from "./transport";
@@ -27,6 +25,9 @@ export interface CallOptions {
     /** Maximum age of a cached response. Default: 0, which only joins identical reads that are in flight. */
     readonly maxAgeMs?: number;
 }
+
+/** Any write by this process clears the cache. The check that a write will lock nobody out bypasses it. */
+export const CACHED: CallOptions = { maxAgeMs: 5_000 };
 
 interface AccountOrigin {
     readonly region: string;
@@ -145,22 +146,18 @@ class ApiClient implements OutscaleApi {
         options: CallOptions = {},
     ): Promise<Calls[Name]["response"]> {
         const body = serializeRequest(name, request);
-        if (classifyCall(name) !== "read") {
-            return this.#session.responseCache.runWrite(() =>
-                this.#tryIdentities((identity) => this.#deliver(name, body, identity)),
+        const cache = this.#session.responseCache;
+        const send = (identity: TlsIdentity) =>
+            this.#session.sendUnlessKeyRejected(() =>
+                deliverCall(name, body, identity.certificate, this.#settings, this.#delivery),
             );
-        }
+        if (classifyCall(name) !== "read") return cache.runWrite(() => this.#tryIdentities(send));
         // Each page of the log is read only once, and caching them all would fill the memory.
-        if (name === "ReadApiLogs")
-            return this.#tryIdentities((identity) => this.#deliver(name, body, identity));
-        return this.#tryIdentities((identity) =>
-            this.#session.responseCache.read(
-                `${name}\0${identity.key}\0${body}`,
-                options.maxAgeMs ?? 0,
-                this.#delivery.now,
-                () => this.#deliver(name, body, identity),
-            ),
-        );
+        if (name === "ReadApiLogs") return this.#tryIdentities(send);
+        return this.#tryIdentities((identity) => {
+            const key = `${name}\0${identity.key}\0${body}`;
+            return cache.read(key, options.maxAgeMs ?? 0, this.#delivery.now, () => send(identity));
+        });
     }
 
     public withFallbackCertificate(certificate: ClientCertificate | undefined): OutscaleApi {
@@ -217,16 +214,6 @@ class ApiClient implements OutscaleApi {
 
     #withIdentities(identities: readonly TlsIdentity[], mayFallBack: boolean): OutscaleApi {
         return new ApiClient(this.#settings, this.#delivery, this.#session, identities, mayFallBack);
-    }
-
-    #deliver<Name extends CallName>(
-        name: Name,
-        body: string,
-        identity: TlsIdentity,
-    ): Promise<Calls[Name]["response"]> {
-        return this.#session.sendUnlessKeyRejected(() =>
-            deliverCall(name, body, identity.certificate, this.#settings, this.#delivery),
-        );
     }
 
     /** Tries each identity until the API admits one. If all are refused, throws the last listed identity's error. */

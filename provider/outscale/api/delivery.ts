@@ -2,7 +2,7 @@
 import { classifyErrorCode, TransportFailure } from "../../shared/https/failure";
 import { findProxy } from "../../shared/https/proxy";
 import type { OutscaleSettings } from "../settings/settings";
-import { parseResponse, type ResponseError } from "./responses";
+import { parseResponse } from "./responses";
 import { classifyCall, type CallName, type Calls } from "./calls";
 import { AnswerLost, UnusableAnswer } from "./errors";
 import type { ClientCertificate } from "./identity";
@@ -34,16 +34,10 @@ export async function deliverCall<Name extends CallName>(
 ): Promise<Calls[Name]["response"]> {
     const callKind = classifyCall(call);
     const host = new URL(settings.endpoint).host;
+    const request = { call, body, certificate };
     let mayHaveExecuted = false;
     for (let attempt = 0; ; attempt += 1) {
-        const outcome: Outcome<Name> = await attemptCall(
-            call,
-            body,
-            certificate,
-            settings,
-            options,
-            mayHaveExecuted,
-        );
+        const outcome: Outcome<Name> = await attemptCall(request, settings, options, mayHaveExecuted);
         if ("response" in outcome) return outcome.response;
         mayHaveExecuted ||= outcome.mayHaveExecuted;
         const decision = decideNextStep(callKind, outcome, attempt, options.retry, options.random());
@@ -71,73 +65,42 @@ interface FailedAttempt extends AttemptFailure {
 }
 
 async function attemptCall<Name extends CallName>(
-    call: Name,
-    body: string,
-    certificate: ClientCertificate | undefined,
+    { call, body, certificate }: { call: Name; body: string; certificate: ClientCertificate | undefined },
     settings: OutscaleSettings,
     options: DeliveryOptions,
     afterLostAnswer: boolean,
 ): Promise<Outcome<Name>> {
+    const { endpoint, caPem } = settings;
+    const { transport, timeoutMs } = options;
+    const url = `${endpoint}/${call}`;
+    const headers = buildSignedHeaders({ ...settings, url, body, date: options.now() });
     let response: TransportResponse;
     try {
-        response = await signAndSend(call, body, certificate, settings, options);
+        const tls = { ...(certificate && { certificate }), ...(caPem !== undefined && { caPem }) };
+        response = await transport.send({ call, url, headers, body, timeoutMs }, tls);
     } catch (error) {
         if (!(error instanceof TransportFailure)) throw error;
-        const host = new URL(settings.endpoint).host;
-        const connection = {
-            call,
-            host,
-            timeoutMs: options.timeoutMs,
-            certificate,
-            now: options.now(),
-            isPinned: settings.caPem !== undefined,
-        };
+        const [host, isPinned] = [new URL(endpoint).host, caPem !== undefined];
+        const connection = { call, host, timeoutMs, certificate, now: options.now(), isPinned };
         return {
             error: unreachableError(error, connection),
             why: explainConnectionFailure(error, connection).why,
             hasResponse: false,
             mayHaveExecuted: error.mayHaveSent,
             isRetryable: isTransient(error),
-            waitMs: 0,
         };
     }
-    const proxy = findProxy(new URL(settings.endpoint))?.name;
+    const proxy = findProxy(new URL(endpoint))?.name;
     const now = options.now();
     const parsed = parseResponse(call, response, { settings, certificate, now, afterLostAnswer, proxy });
-    if (parsed.kind === "done") return { response: parsed.response };
-    return {
-        error: parsed.error,
-        why: describeErrorResponse(response.status, parsed.error),
-        hasResponse: true,
-        mayHaveExecuted: parsed.kind === "uncertain",
-        isRetryable: parsed.kind === "throttled" || (parsed.kind === "uncertain" && parsed.canRetry),
-        waitMs: parsed.kind === "throttled" ? parsed.waitMs : 0,
-    };
+    if ("response" in parsed) return parsed;
+    const details = parsed.error instanceof UnusableAnswer ? parsed.error.flaw : parsed.error.details;
+    const why = `HTTP ${response.status}${details === undefined ? "" : `: ${details}`}`;
+    return { ...parsed, why, hasResponse: true };
 }
 
 /** Checks whether a retry could succeed. EAI_AGAIN means that the name server did not respond. */
 function isTransient({ reason, systemCode }: TransportFailure): boolean {
     const cause = reason === "proxyFailed" ? classifyErrorCode(systemCode) : reason;
     return cause === "reset" || cause === "timeout" || systemCode === "EAI_AGAIN";
-}
-
-function describeErrorResponse(status: number, error: ResponseError): string {
-    const details = error instanceof UnusableAnswer ? error.flaw : error.details;
-    return details === undefined ? `HTTP ${status}` : `HTTP ${status}: ${details}`;
-}
-
-/** Sends one attempt, signed with the current time. */
-function signAndSend(
-    call: CallName,
-    body: string,
-    certificate: ClientCertificate | undefined,
-    { endpoint, accessKey, secretKey, region, caPem }: OutscaleSettings,
-    { transport, now, timeoutMs }: DeliveryOptions,
-): Promise<TransportResponse> {
-    const url = `${endpoint}/${call}`;
-    const headers = buildSignedHeaders({ url, body, date: now(), accessKey, secretKey, region });
-    return transport.send(
-        { call, url, headers, body, timeoutMs },
-        { ...(certificate && { certificate }), ...(caPem !== undefined && { caPem }) },
-    );
 }

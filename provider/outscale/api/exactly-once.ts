@@ -1,7 +1,7 @@
 /** Creates and deletes OUTSCALE objects exactly once. Responses can get lost, and the API has no idempotency key. */
 import { AnswerLost } from "./errors";
 
-export interface CreateOnceOptions<T> {
+interface CreateOnceOptions<T> {
     readonly create: () => Promise<T>;
     /** Looks up the object after a lost response. Must bypass the cache, and ignore objects that existed before. */
     readonly find: () => Promise<T | undefined>;
@@ -22,20 +22,14 @@ export async function createOnce<T>(options: CreateOnceOptions<T>): Promise<T> {
             return await options.create();
         } catch (error) {
             if (!(error instanceof AnswerLost)) throw error;
-            const created = await pollForObject(options, error);
-            if (created !== undefined) return created;
+            for (const waitMs of LOOKUP_DELAYS_MS) {
+                if (waitMs > 0) await error.wait(waitMs);
+                const created = await options.find();
+                if (created !== undefined) return created;
+            }
             if (attempt >= MAX_CREATE_ATTEMPTS) throw error;
         }
     }
-}
-
-async function pollForObject<T>(options: CreateOnceOptions<T>, error: AnswerLost): Promise<T | undefined> {
-    for (const waitMs of LOOKUP_DELAYS_MS) {
-        if (waitMs > 0) await error.wait(waitMs);
-        const created = await options.find();
-        if (created !== undefined) return created;
-    }
-    return undefined;
 }
 
 interface DeleteOnceOptions {

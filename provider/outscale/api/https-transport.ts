@@ -23,17 +23,8 @@ export function createHttpsTransport(): HttpsTransport {
         return agent;
     };
     return {
-        send: async ({ url, headers, body, timeoutMs }, tls) => {
-            const agent = getAgent(tls);
-            return await sendHttpRequest({
-                method: "POST",
-                url,
-                headers,
-                body,
-                timeoutMs,
-                agent,
-            });
-        },
+        send: async ({ url, headers, body, timeoutMs }, tls) =>
+            sendHttpRequest({ method: "POST", url, headers, body, timeoutMs, agent: getAgent(tls) }),
         close: () => {
             for (const agent of agents.values()) agent.destroy();
             agents.clear();

@@ -27,19 +27,8 @@ export function classifyRefusal({ status, apiCode, details }: RefusalFields): Re
         return apiCode === "4120" && (details ?? "") === "" ? "unknownKey" : undefined;
     }
     if (status !== 401 && status !== 403) return undefined;
-    switch (apiCode) {
-        case "1":
-            return "badSignature";
-        case "4":
-            // Older API releases sent code 4 with HTTP 401 when no rule matched.
-            return status === 403 ? "permissionDenied" : "noMatchingRule";
-        case "5":
-        case "7":
-            return "permissionDenied";
-        case "14":
-            return "noMatchingRule";
-        case undefined:
-        default:
-            return undefined;
-    }
+    // Older API releases sent code 4 with HTTP 401 when no rule matched.
+    if (apiCode === "14" || (apiCode === "4" && status === 401)) return "noMatchingRule";
+    if (apiCode === "4" || apiCode === "5" || apiCode === "7") return "permissionDenied";
+    return apiCode === "1" ? "badSignature" : undefined;
 }

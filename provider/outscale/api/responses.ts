@@ -2,25 +2,19 @@
 import { z } from "zod";
 import type { ProxyName } from "../../shared/https/proxy";
 import { tryParseJson } from "../../shared/json";
+import { redactSecrets } from "../../shared/text/redaction";
 import { responseSchemas, type CallName, type Calls } from "./calls";
-import { OutscaleError, UnusableAnswer } from "./errors";
+import { OutscaleError, UnusableAnswer, type OutscaleErrorFields } from "./errors";
 import { summariseCertificate, type ClientCertificate } from "./identity";
-import { redact } from "./redaction";
 import { classifyRefusal } from "./refusal-kind";
 import { chooseRemedy } from "./remedies";
 import type { OutscaleSettings } from "../settings/settings";
+import type { AttemptFailure } from "./retry";
 import type { TransportResponse } from "./transport";
 
-export type ResponseError = OutscaleError | UnusableAnswer;
-
 export type ParsedResponse<Response> =
-    | { readonly kind: "done"; readonly response: Response }
-    /** The call was not executed, and should be retried. */
-    | { readonly kind: "throttled"; readonly error: OutscaleError; readonly waitMs: number }
-    /** The call may have been executed. */
-    | { readonly kind: "uncertain"; readonly error: ResponseError; readonly canRetry: boolean }
-    /** The call was not executed, and a retry would fail too. */
-    | { readonly kind: "refused"; readonly error: OutscaleError };
+    | { readonly response: Response }
+    | (AttemptFailure & { readonly error: OutscaleError | UnusableAnswer });
 
 /** Details of the request, used to choose a remedy and to redact secrets from errors. */
 export interface RequestContext {
@@ -40,11 +34,10 @@ export function parseResponse<Name extends CallName>(
 ): ParsedResponse<Calls[Name]["response"]> {
     if (response.status === 200) return parseSuccess(call, response);
     const error = parseError(call, response, request);
-    if (response.status === 429 || response.status === 503) {
-        return { kind: "throttled", error, waitMs: parseRetryAfterMs(response) };
-    }
-    if (response.status >= 500) return { kind: "uncertain", error, canRetry: true };
-    return { kind: "refused", error };
+    if (response.status === 429 || response.status === 503)
+        return { error, mayHaveExecuted: false, isRetryable: true, waitMs: parseRetryAfterMs(response) };
+    const isServerError = response.status >= 500;
+    return { error, mayHaveExecuted: isServerError, isRetryable: isServerError };
 }
 
 function parseSuccess<Name extends CallName>(
@@ -52,14 +45,14 @@ function parseSuccess<Name extends CallName>(
     response: TransportResponse,
 ): ParsedResponse<Calls[Name]["response"]> {
     const unusableResponse = (problem: string): ParsedResponse<never> => ({
-        kind: "uncertain",
         error: new UnusableAnswer(call, response.status, problem),
-        canRetry: false,
+        mayHaveExecuted: true,
+        isRetryable: false,
     });
     const json = tryParseJson(response.body);
     if (json === undefined) return unusableResponse("it is not JSON");
     const parsed = responseSchemas[call].safeParse(json);
-    if (parsed.success) return { kind: "done", response: deepFreeze(parsed.data) };
+    if (parsed.success) return { response: deepFreeze(parsed.data) };
     // Report only the paths, because zod's messages may quote parts of the values.
     const paths = parsed.error.issues.map((issue) => issue.path.join(".") || "the whole body");
     return unusableResponse(`missing or malformed: ${[...new Set(paths)].slice(0, 5).join(", ")}`);
@@ -89,7 +82,7 @@ const problemDetailsSchema = z.object({
 
 function parseError(call: CallName, response: TransportResponse, request: RequestContext): OutscaleError {
     const { apiCode, apiType, details, requestId } = extractErrorFields(response);
-    const redactSecrets = (text: string | undefined): string | undefined =>
+    const hide = (text: string | undefined): string | undefined =>
         text === undefined
             ? undefined
             : redact(text, [request.settings.secretKey, request.certificate?.privateKeyPem ?? ""]);
@@ -98,11 +91,11 @@ function parseError(call: CallName, response: TransportResponse, request: Reques
     return new OutscaleError({
         call,
         status,
-        apiCode: redactSecrets(apiCode),
-        apiType: redactSecrets(apiType),
-        details: redactSecrets(details),
+        apiCode: hide(apiCode),
+        apiType: hide(apiType),
+        details: hide(details),
         meaning: isUnknownKey ? describeUnknownKey(request) : undefined,
-        requestId: redactSecrets(requestId),
+        requestId: hide(requestId),
         afterLostAnswer: request.afterLostAnswer,
         remedy: chooseRemedy({
             status,
@@ -121,21 +114,14 @@ function describeUnknownKey({ settings: { accessKey, accessKeyName, region } }: 
     return `The access key ${accessKey}${keySource} does not exist in ${region}.`;
 }
 
-interface ErrorFields {
-    readonly apiCode?: string | undefined;
-    readonly apiType?: string | undefined;
-    readonly details?: string | undefined;
-    readonly requestId?: string | undefined;
-}
+type ErrorFields = Pick<OutscaleErrorFields, "apiCode" | "apiType" | "details" | "requestId">;
 
 function extractErrorFields(response: TransportResponse): ErrorFields {
     const json = tryParseJson(response.body);
     const nativeError = nativeErrorSchema.safeParse(json);
     if (nativeError.success) {
         const { Errors: errors, ResponseContext: context } = nativeError.data;
-        const details = errors
-            .flatMap((error) => (error.Details === undefined ? [] : [error.Details]))
-            .join(" ");
+        const details = errors.flatMap((error) => error.Details ?? []).join(" ");
         return {
             apiCode: errors[0]?.Code,
             apiType: errors[0]?.Type,
@@ -173,4 +159,15 @@ function deepFreeze<T>(value: T): T {
         Object.freeze(value);
     }
     return value;
+}
+
+const PLACEHOLDER = "[hidden]";
+const PRIVATE_KEY_BLOCK = /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(-----END [A-Z ]*PRIVATE KEY-----|$)/g;
+
+/** Replaces the given secrets, and anything that looks like a signature or a private key, with a placeholder. */
+function redact(text: string, secrets: readonly string[]): string {
+    return redactSecrets(text, secrets, PLACEHOLDER)
+        .replaceAll(PRIVATE_KEY_BLOCK, PLACEHOLDER)
+        .replaceAll(/(OSC4|AWS4)-HMAC-SHA256 Credential=[^"]*Signature=[0-9a-f]+/g, PLACEHOLDER)
+        .replaceAll(/Signature=[0-9a-f]+/g, PLACEHOLDER);
 }

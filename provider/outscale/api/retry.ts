@@ -24,8 +24,8 @@ export interface AttemptFailure {
     readonly mayHaveExecuted: boolean;
     /** Whether another attempt could succeed. */
     readonly isRetryable: boolean;
-    /** Minimum delay that the service requested. */
-    readonly waitMs: number;
+    /** Minimum delay that the service requested. Default: 0. */
+    readonly waitMs?: number;
 }
 
 export type NextStep =
@@ -46,7 +46,7 @@ export function decideNextStep(
     if (kind === "create" && failure.mayHaveExecuted) return { step: "responseLost" };
     if (failure.isRetryable && attempt < policy.retries) {
         const backoff = policy.baseMs * 2 ** attempt + Math.floor(random * policy.jitterMs);
-        return { step: "retry", waitMs: Math.min(Math.max(backoff, failure.waitMs), policy.maxMs) };
+        return { step: "retry", waitMs: Math.min(Math.max(backoff, failure.waitMs ?? 0), policy.maxMs) };
     }
     return { step: "fail" };
 }

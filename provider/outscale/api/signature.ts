@@ -38,10 +38,8 @@ export function buildSignedHeaders(input: SignatureInput): Readonly<Record<strin
     ].join("\n");
     const scope = `${day}/${input.region}/api/osc4_request`;
     const stringToSign = [ALGORITHM, date, scope, sha256(canonicalRequest)].join("\n");
-    const signingKey = [day, input.region, "api", "osc4_request"].reduce<Buffer>(
-        (previousKey, text) => hmac(previousKey, text),
-        Buffer.from(`OSC4${input.secretKey}`),
-    );
+    const secret: Buffer = Buffer.from(`OSC4${input.secretKey}`);
+    const signingKey = [day, input.region, "api", "osc4_request"].reduce(hmac, secret);
     const signature = hmac(signingKey, stringToSign).toString("hex");
     return {
         "Content-Type": CONTENT_TYPE,

@@ -24,22 +24,15 @@ export function explainConnectionFailure(failure: TransportFailure, attempt: Con
 }
 
 function describeReason(reason: ClientReason, { host, timeoutMs }: ConnectionAttempt): string {
-    switch (reason) {
-        case "reset":
-            return `the connection to ${host} broke before the answer was complete`;
-        case "timeout":
-            return `${host} did not answer within ${timeoutMs / 1000} s`;
-        case "refused":
-            return `nothing accepts connections at ${host}`;
-        case "unknownHost":
-            return `unknown host ${host}`;
-        case "untrustedServer":
-            return `the TLS certificate of ${host} could not be verified`;
-        case "clientCertificateRefused":
-            return `${host} rejected the client certificate`;
-        case "other":
-            return `the connection to ${host} failed`;
-    }
+    return {
+        reset: `the connection to ${host} broke before the answer was complete`,
+        timeout: `${host} did not answer within ${timeoutMs / 1000} s`,
+        refused: `nothing accepts connections at ${host}`,
+        unknownHost: `unknown host ${host}`,
+        untrustedServer: `the TLS certificate of ${host} could not be verified`,
+        clientCertificateRefused: `${host} rejected the client certificate`,
+        other: `the connection to ${host} failed`,
+    }[reason];
 }
 
 export function unreachableError(failure: TransportFailure, attempt: ConnectionAttempt): EndpointUnreachable {

@@ -1,4 +1,5 @@
 /** Names the account of a run in the tables of who gets in. The key's source is only printed: colleagues' differ. */
+import { ignoreIf } from "../../shared/errors";
 import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import type { ClientCertificate } from "../api/client";
 import { getRunState } from "../run-state";
@@ -30,10 +31,8 @@ export async function lookUpAccount(
     context: ApiContext,
     clientCertificates: readonly ClientCertificate[],
 ): Promise<void> {
-    await runIfOnline(context, async ({ client }) => {
+    await runIfOnline(context, ({ client }) => {
         const api = withFallbackCertificates(client, { clientCertificates: [...clientCertificates] });
-        await readAccountId(api, context).catch((error: unknown) => {
-            if (!isServiceFailure(error)) throw error;
-        });
+        return readAccountId(api, context).catch(ignoreIf(isServiceFailure));
     });
 }

@@ -1,11 +1,11 @@
 /** Wraps an OUTSCALE resource type so that it records its account id, and never acts on another account (ADR 22). */
 import { isKnown } from "../../engine/inputs";
-import { NOTHING_CHANGED, PartialFailure, type Context, type ResourceType } from "../../engine/resource";
-import { withFallbackCertificates } from "../lockout/account-access";
+import { NOTHING_CHANGED, PartialFailure, type ResourceType } from "../../engine/resource";
+import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import type { OutscaleApi } from "../api/client";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
 import { getRunState } from "../run-state";
-import type { ProtectionOrPlanInputs } from "../schemas";
+import type { CertificateInputs } from "../schemas";
 import { assertNotHeld } from "../takeover";
 import { extractAccountEvidence } from "./evidence";
 import { isServiceFailure, runIfOnline } from "./online";
@@ -18,10 +18,6 @@ import {
     isAdoptingAccount,
     verifyAccount,
 } from "./verify-account";
-
-/** `plan` names an ApiAccessPlan resource, which supplies further TLS client certificates for API calls. */
-type CertificateInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
-type ApiContext = Context<OutscaleApi>;
 
 interface AccountBinding {
     readonly accountId?: string | undefined;

@@ -1,5 +1,5 @@
 /** Runs optional read-only checks against the OUTSCALE account, and skips them if the account is unavailable. */
-import { PortcullisError } from "../../shared/errors";
+import { PortcullisError, tryOrUndefined } from "../../shared/errors";
 import type { Context } from "../../engine/resource";
 import type { OutscaleApi } from "../api/client";
 import { getRunState } from "../run-state";
@@ -34,10 +34,5 @@ export function isServiceFailure(error: unknown): error is PortcullisError {
 
 /** Returns undefined if the `client` getter cannot create a client, for example because credentials are missing. */
 export function connectIfPossible(context: Context<OutscaleApi>): OutscaleApi | undefined {
-    try {
-        return context.client;
-    } catch (error) {
-        if (error instanceof PortcullisError) return undefined;
-        throw error;
-    }
+    return tryOrUndefined(() => context.client);
 }

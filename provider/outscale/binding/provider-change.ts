@@ -10,6 +10,7 @@ import { fromEngine } from "../../engine/unknown-sentinels";
 import { exportStack } from "../../engine/stack-export";
 import { filterByToken, findOwner } from "../../engine/stored-resources";
 import { PortcullisError } from "../../shared/errors";
+import { groupBy } from "../../shared/group-by";
 import type { OutscaleApi } from "../api/client";
 import { isRefusedByRules } from "../api/errors";
 import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
@@ -17,7 +18,7 @@ import { getApiForDeletion } from "../lockout/deletion";
 import { parsePlans, PLAN_TOKEN, PROOF_TOKEN } from "../plan/plan-inputs";
 import { recordedRuleSchema } from "../rule/recorded-rule";
 import { getRunState, type RunContext } from "../run-state";
-import type { ProtectionOrPlanInputs } from "../schemas";
+import type { CertificateInputs } from "../schemas";
 import { storedCertificates } from "../stored-certificates";
 import { extractAccountEvidence, type Evidence } from "./evidence";
 import { runIfOnline } from "./online";
@@ -29,7 +30,7 @@ type Resources = readonly ExportedResource[];
 export interface Deletion {
     readonly token: string;
     readonly id: string;
-    readonly state: Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
+    readonly state: CertificateInputs;
 }
 
 /** The types of which a new resource reuses an identical object. */
@@ -104,11 +105,9 @@ function groupByOtherProviders(own: ExportedResource, resources: Resources): rea
     const others = ACCOUNT_TOKENS.flatMap((token) => filterByToken(resources, token)).filter(
         ({ providerId, isPendingDelete }) => providerId !== own.providerId && !isPendingDelete,
     );
-    return [...new Set(others.map(({ providerId }) => providerId))]
-        .map((id) => others.filter(({ providerId }) => providerId === id))
-        .filter(
-            (group) => !group.some((other) => areDifferentAccounts(getAccountId(own), getAccountId(other))),
-        );
+    return [...groupBy(others, ({ providerId }) => providerId).values()].filter(
+        (group) => !group.some((other) => areDifferentAccounts(getAccountId(own), getAccountId(other))),
+    );
 }
 
 /** Checks whether the user has moved the resource's siblings to another account, which leaves the former untouched. */

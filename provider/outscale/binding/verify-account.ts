@@ -4,17 +4,17 @@
  */
 import { createHash } from "node:crypto";
 import { fingerprintSha1 } from "../../pki/x509/pem";
-import { PortcullisError } from "../../shared/errors";
+import { ignoreIf, PortcullisError } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import type { Context } from "../../engine/resource";
 import { listUserKeys } from "../access-key/account-keys";
-import type { OutscaleApi } from "../api/client";
+import { CACHED, type OutscaleApi } from "../api/client";
 import { isRefusedByRules, isAccessKeyRejected, isPermissionDenied, OutscaleError } from "../api/errors";
-import { READ_CACHE_MS } from "../read-cache";
 import { getRunState } from "../run-state";
 import { extractAccountEvidence, isConclusive, type Evidence } from "./evidence";
 import { readStackRecords } from "./stack-records";
 import { nameSetting } from "../../shared/text/naming";
+import { readCas, readRules } from "../rule/rule-calls";
 
 /** The environment variable that moves the stack to another account. Its value is that account's id. */
 export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
@@ -22,7 +22,6 @@ export const readAdoptedAccountId = (): string | undefined => process.env[ADOPT_
 
 /** The prefix of a substitute account id, used if the access key has no permission to read the real id. */
 const SUBSTITUTE_ID_PREFIX = "key-";
-const CACHE_OPTIONS = { maxAgeMs: READ_CACHE_MS };
 
 type RunContext = Pick<Context<unknown>, "declared" | "sleep" | "log">;
 
@@ -100,7 +99,7 @@ export async function isLiveAccount(api: OutscaleApi, evidence: readonly Evidenc
 
 /** Returns the account's id, or a substitute derived from the access key if the caller may not read the id. */
 export async function identifyAccount(api: OutscaleApi): Promise<string> {
-    const response = await ignorePermissionDenied(api.call("ReadAccounts", {}, CACHE_OPTIONS));
+    const response = await ignorePermissionDenied(api.call("ReadAccounts", {}, CACHED));
     const digest = createHash("sha256").update(api.accessKeyId).digest("hex");
     return response?.Accounts[0]?.AccountId ?? `${SUBSTITUTE_ID_PREFIX}${digest.slice(0, 16)}`;
 }
@@ -138,17 +137,17 @@ async function matchesLiveAccount(
     const pems = evidence.some(isConclusive) ? [] : evidence.flatMap(({ authorityPems }) => authorityPems);
     const fingerprints = new Set(pems.filter((pem) => pem.startsWith("-----")).map(fingerprintSha1));
     if (ids.size + fingerprints.size > 0) {
-        const response = await ignorePermissionDenied(api.call("ReadApiAccessRules", {}, CACHE_OPTIONS));
-        const liveIds = response?.ApiAccessRules.flatMap((rule) => [rule.ApiAccessRuleId, ...rule.CaIds]);
+        const rules = await ignorePermissionDenied(readRules(api, CACHED));
+        const liveIds = rules?.flatMap((rule) => [rule.ApiAccessRuleId, ...rule.CaIds]);
         if (liveIds?.some((id) => ids.has(id)) === true) return true;
-        const cas = (await ignorePermissionDenied(api.call("ReadCas", {}, CACHE_OPTIONS)))?.Cas ?? [];
+        const cas = (await ignorePermissionDenied(readCas(api, CACHED))) ?? [];
         if (cas.some((ca) => ids.has(ca.CaId) || fingerprints.has(ca.CaFingerprint))) return true;
     }
     const keys = evidence.flatMap((entry) => entry.keys);
     const keyIds = new Set(keys.map(({ accessKeyId }) => accessKeyId));
     if (keyIds.has(api.accessKeyId)) return true;
     for (const owner of new Set(keys.map(({ userName }) => userName))) {
-        const liveKeys = await listUserKeys(api, owner, CACHE_OPTIONS).catch((error: unknown) => {
+        const liveKeys = await listUserKeys(api, owner, CACHED).catch((error: unknown) => {
             // The user does not exist, which is expected in another account.
             if (error instanceof OutscaleError && error.status === 400 && !isAccessKeyRejected(error))
                 return [];
@@ -166,11 +165,8 @@ async function waitForVerification(context: RunContext): Promise<boolean> {
     return context.declared.hasProgram ? verified.isSet : verified.wait(context.sleep);
 }
 
-export function ignorePermissionDenied<T>(call: Promise<T>): Promise<T | undefined> {
-    return call.catch((error: unknown) => {
-        if (isPermissionDenied(error)) return undefined;
-        throw error;
-    });
+function ignorePermissionDenied<T>(call: Promise<T>): Promise<T | undefined> {
+    return call.catch(ignoreIf(isPermissionDenied));
 }
 
 function unverifiedAccountError(

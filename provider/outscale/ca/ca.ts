@@ -10,14 +10,12 @@ import { fingerprintSha1 } from "../../pki/x509/pem";
 import { NOTHING_CHANGED, PartialFailure, type CreateResult, type ResourceType } from "../../engine/resource";
 import { errorCode } from "../../shared/error-code";
 import { narrowAccess, withoutAuthority, type ApiRule } from "../lockout/account-access";
-import type { Calls } from "../api/calls";
+import type { Ca } from "../api/calls";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { getProtectedForDeletion } from "../lockout/protected-identities";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
-import { createOnce, isRefusedByRules, type CallOptions, type OutscaleApi } from "../api/client";
-import { deleteOnce } from "../api/exactly-once";
-import { READ_CACHE_MS } from "../read-cache";
-import { readRules } from "../rule/rule-calls";
+import { CACHED, createOnce, isRefusedByRules, type OutscaleApi } from "../api/client";
+import { readCa, readCas, readCasByFingerprint, readRules, removeCa } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
 import { findStrayBackupRules, isSiblingDescription } from "./siblings";
 import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
@@ -46,8 +44,6 @@ export interface CaState extends CaInputs {
     readonly foundDescription?: string | undefined;
 }
 
-type ApiCa = Calls["ReadCas"]["response"]["Cas"][number];
-
 export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
     token: "outscale:Ca",
     schema,
@@ -66,7 +62,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
     /** Requests a replacement if someone has deleted the authority, and an update if its description differs. */
     async drift(id, state, inputs, context) {
         const api = getResourceApi(context, inputs, state);
-        const live = await readCa(api, id, { maxAgeMs: READ_CACHE_MS });
+        const live = await readCa(api, id, CACHED);
         if (live === undefined) return { changed: ["caId"], replaces: ["caId"] };
         return live.Description === inputs.description
             ? NOTHING_CHANGED
@@ -95,7 +91,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
 
     async read(id, state, context) {
         const api = await getApiForRefresh(context, state);
-        const live = await readCa(api, id, { maxAgeMs: READ_CACHE_MS });
+        const live = await readCa(api, id, CACHED);
         if (live === undefined) return undefined;
         if (state.fingerprint === NOT_READ && fingerprintSha1(state.caPem) !== live.CaFingerprint) {
             throw importError(`The certificate given with the id is not that of the CA ${id}.`);
@@ -121,10 +117,10 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         const api = getApiForDeletion(context, state);
         // If another resource has created or reused this authority in this run, only the state entry is deleted.
         if (api.claimedIds.has(id)) return;
-        const { Cas } = await api.call("ReadCas", {});
-        const live = Cas.find(({ CaId }) => CaId === id);
+        const cas = await readCas(api);
+        const live = cas.find(({ CaId }) => CaId === id);
         const declared = parseValidItems(schema, context.declared.listInputs(ca.token));
-        if (live === undefined || isStillDeclared(live, Cas, declared, isSameCa)) return;
+        if (live === undefined || isStillDeclared(live, cas, declared, isSameCa)) return;
         if (state.foundDescription === undefined && declared.some(({ adoptId }) => adoptId === id)) return;
         if (state.foundDescription !== undefined) return updateDescription(api, id, state.foundDescription);
         const liveRules = await readRules(api);
@@ -160,7 +156,7 @@ export const caTakeover: Takeover<CaInputs> = {
     },
 };
 
-function isSameCa({ CaFingerprint, Description }: ApiCa, { caPem, description }: CaInputs): boolean {
+function isSameCa({ CaFingerprint, Description }: Ca, { caPem, description }: CaInputs): boolean {
     return Description === description && CaFingerprint === fingerprintSha1(caPem);
 }
 
@@ -192,17 +188,7 @@ function importError(problem: string): PortcullisError {
     return new PortcullisError({ code: "InvalidInput", problem, remedy });
 }
 
-async function readCa(api: OutscaleApi, id: string, options?: CallOptions): Promise<ApiCa | undefined> {
-    const { Cas } = await api.call("ReadCas", {}, options);
-    return Cas.find((candidate) => candidate.CaId === id);
-}
-
-async function readCasByFingerprint(api: OutscaleApi, fingerprint: string): Promise<readonly ApiCa[]> {
-    const { Cas } = await api.call("ReadCas", { Filters: { CaFingerprints: [fingerprint] } });
-    return Cas;
-}
-
-function findReusableCa(inputs: CaInputs, existing: readonly ApiCa[], claimedIds: ReadonlySet<string>) {
+function findReusableCa(inputs: CaInputs, existing: readonly Ca[], claimedIds: ReadonlySet<string>) {
     return findReusableObject({
         inputs,
         existing,
@@ -220,9 +206,9 @@ function findReusableCa(inputs: CaInputs, existing: readonly ApiCa[], claimedIds
     });
 }
 
-function uploadCa(api: OutscaleApi, inputs: CaInputs, existingCas: readonly ApiCa[]): Promise<ApiCa> {
+function uploadCa(api: OutscaleApi, inputs: CaInputs, existingCas: readonly Ca[]): Promise<Ca> {
     const request = { CaPem: inputs.caPem, Description: inputs.description };
-    const isUploadedCa = ({ CaId, Description }: ApiCa): boolean =>
+    const isUploadedCa = ({ CaId, Description }: Ca): boolean =>
         Description === inputs.description &&
         !api.claimedIds.has(CaId) &&
         !existingCas.some((existing) => existing.CaId === CaId);
@@ -236,13 +222,6 @@ async function updateDescription(api: OutscaleApi, id: string, description: stri
     await api.call("UpdateCa", { CaId: id, Description: description });
 }
 
-export function removeCa(api: OutscaleApi, id: string): Promise<void> {
-    return deleteOnce({
-        remove: () => api.call("DeleteCa", { CaId: id }),
-        exists: async () => (await readCa(api, id)) !== undefined,
-    });
-}
-
 function stillNamedError(id: string, rules: readonly ApiRule[]): PortcullisError {
     const ruleIds = rules.map(({ ApiAccessRuleId }) => ApiAccessRuleId);
     return new PortcullisError({
@@ -254,7 +233,7 @@ function stillNamedError(id: string, rules: readonly ApiRule[]): PortcullisError
     });
 }
 
-function fingerprintMismatchError(live: ApiCa, fingerprint: string): PortcullisError {
+function fingerprintMismatchError(live: Ca, fingerprint: string): PortcullisError {
     return new PortcullisError({
         code: "ServiceError",
         property: "caPem",

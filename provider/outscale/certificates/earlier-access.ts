@@ -6,6 +6,7 @@ import {
     type ListedCertificate,
 } from "../../pki/clients/history";
 import { formatParagraph, formatRows } from "../../shared/access/table";
+import { groupBy } from "../../shared/group-by";
 import { joinNames } from "../../shared/text/join-names";
 import { planEndings, type AuthorityKind, type CertificateRule } from "./admission";
 import { isKeyInUse } from "./expiries";
@@ -41,11 +42,8 @@ export function describeEarlierAccess(
         return `To remove this access ${item.status === "removed" ? "now" : "sooner"}, ${steps.join(". Also ")}.`;
     };
     const formatGroups = (title: string, items: CertificateList): readonly string[] => {
-        const steps = items.map(describeStep);
-        const lines = [...new Set(steps)].flatMap((step) => [
-            ...formatEnds(items.filter((_item, index) => steps[index] === step)),
-            ...formatParagraph(step),
-        ]);
+        const groups = [...groupBy(items, describeStep)];
+        const lines = groups.flatMap(([step, group]) => [...formatEnds(group), ...formatParagraph(step)]);
         return lines.length === 0 ? [] : [title, ...lines];
     };
     const hasLeft = ({ holder }: ListedCertificate): boolean =>

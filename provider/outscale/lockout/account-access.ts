@@ -4,15 +4,15 @@ import { formatConfirmation } from "../../pki/clients/earlier";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import type { Context } from "../../engine/resource";
 import type { AccessRule, Authority } from "./access-decision";
-import type { Calls } from "../api/calls";
-import type { OutscaleApi } from "../api/client";
+import type { ApiAccessRule, Ca } from "../api/calls";
+import type { CallOptions, OutscaleApi } from "../api/client";
+import { readCas, readRules } from "../rule/rule-calls";
 import { getRunState } from "../run-state";
 import type { ProtectionInputs } from "../schemas";
 import { withPreviousCertificates, LockoutError, findLockouts, type ProtectedIdentity } from "./protection";
 
 export type ApiContext = Context<OutscaleApi>;
-export type ApiRule = Calls["ReadApiAccessRules"]["response"]["ApiAccessRules"][number];
-type ApiCa = Calls["ReadCas"]["response"]["Cas"][number];
+export type ApiRule = ApiAccessRule;
 
 export interface AccountAccess {
     readonly rules: readonly AccessRule[];
@@ -23,18 +23,15 @@ export interface AccountAccess {
 export async function readAccess(
     api: OutscaleApi,
     knownPems: readonly string[],
-    maxCacheAgeMs = 0,
+    options?: CallOptions,
 ): Promise<AccountAccess> {
-    const [{ ApiAccessRules }, { Cas }] = await Promise.all([
-        api.call("ReadApiAccessRules", {}, { maxAgeMs: maxCacheAgeMs }),
-        api.call("ReadCas", {}, { maxAgeMs: maxCacheAgeMs }),
-    ]);
-    return toAccountAccess(ApiAccessRules, Cas, knownPems);
+    const [rules, cas] = await Promise.all([readRules(api, options), readCas(api, options)]);
+    return toAccountAccess(rules, cas, knownPems);
 }
 
 export function toAccountAccess(
     rules: readonly ApiRule[],
-    cas: readonly ApiCa[],
+    cas: readonly Ca[],
     knownPems: readonly string[],
 ): AccountAccess {
     const byFingerprint = new Map(knownPems.map((pem) => [fingerprintSha1(pem), pem]));

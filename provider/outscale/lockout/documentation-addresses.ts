@@ -1,6 +1,6 @@
 /** Refuses an address from the manual's samples as a way into a real account: nobody can call from it. */
 import type { CheckFailure } from "../../engine/resource";
-import { PortcullisError } from "../../shared/errors";
+import { tryOrUndefined } from "../../shared/errors";
 import { coversRange, isRange, parseRange } from "../../shared/ranges";
 import { connectIfPossible } from "../binding/online";
 import { loadAccountLocation, readStackSettings } from "../settings";
@@ -29,13 +29,9 @@ export function findDocumentationFailures(
 
 /** A preview without credentials has no client, but its settings still name the endpoint. */
 function isRealAccount(context: ApiContext): boolean {
-    try {
-        const { config = () => undefined } = context;
-        const { endpoint } = connectIfPossible(context) ?? loadAccountLocation(readStackSettings(config));
-        return /\.outscale\.(com|hk)\.?$/.test(new URL(endpoint).hostname);
-    } catch (error) {
-        // No deployment can run with these settings.
-        if (error instanceof PortcullisError) return false;
-        throw error;
-    }
+    const { config = () => undefined } = context;
+    // No deployment can run with settings that fail.
+    const location =
+        connectIfPossible(context) ?? tryOrUndefined(() => loadAccountLocation(readStackSettings(config)));
+    return location !== undefined && /\.outscale\.(com|hk)\.?$/.test(new URL(location.endpoint).hostname);
 }

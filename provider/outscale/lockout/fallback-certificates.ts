@@ -8,12 +8,10 @@ import type { ClientCertificate, OutscaleApi } from "../api/client";
 import { loadStackCertificates } from "../binding/stack-records";
 import { getRunState, listRunCertificates, type RunContext } from "../run-state";
 import { PLAN_TOKEN, PROOF_TOKEN, parsePlans } from "../plan/plan-inputs";
-import type { ProtectionOrPlanInputs } from "../schemas";
-
-type ApiInputs = Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan">;
+import type { CertificateInputs } from "../schemas";
 
 /** Returns an API client that falls back on the plan's certificates, then on those in `inputs`, in order. */
-export function getResourceApi(context: ApiContext, ...inputs: readonly ApiInputs[]): OutscaleApi {
+export function getResourceApi(context: ApiContext, ...inputs: readonly CertificateInputs[]): OutscaleApi {
     const usesPlan = inputs.some(({ plan }) => plan !== undefined);
     const fromPlans = usesPlan ? [{ clientCertificates: listPlanCertificates(context) }] : [];
     const client = context.client.withFallbackCertificate(getRunState(context).ownCertificate);
@@ -21,7 +19,7 @@ export function getResourceApi(context: ApiContext, ...inputs: readonly ApiInput
 }
 
 /** Returns the API client for a refresh. No program runs then, so the certificates come from the plan's state. */
-export async function getApiForRefresh(context: ApiContext, state: ApiInputs): Promise<OutscaleApi> {
+export async function getApiForRefresh(context: ApiContext, state: CertificateInputs): Promise<OutscaleApi> {
     if (state.plan === undefined) return getResourceApi(context, state);
     await context.declared.getArrival(PLAN_TOKEN).wait(context.sleep);
     // With `--target`, Pulumi may never pass the plan. Read its certificates from the exported stack instead.

@@ -1,6 +1,7 @@
 /** Finds the callers that a change of OUTSCALE access rules would lock out, and describes them for errors. */
 import { canonicalJson } from "../../shared/canonical-json";
 import { PortcullisError } from "../../shared/errors";
+import { groupBy } from "../../shared/group-by";
 import { coversAllRanges } from "../../shared/ranges";
 import { decideAccess, type AccessRule, type Identity, type RuleVerdict } from "./access-decision";
 import { formatRefusal, type Lockout, type RefusedChange } from "./refusal-text";
@@ -37,8 +38,7 @@ export function findLockouts(
 /** Returns the ids of the rules that the change deletes, or whose criteria it changes. */
 function findChangedRuleIds(before: readonly AccessRule[], after: readonly AccessRule[]): Set<string> {
     const remaining = new Set(after);
-    const afterById = new Map<string, AccessRule[]>();
-    for (const rule of after) afterById.set(rule.id, [...(afterById.get(rule.id) ?? []), rule]);
+    const afterById = groupBy(after, ({ id }) => id);
     const isChanged = (rule: AccessRule): boolean => {
         // Fast path: untouched rules are the same objects in both lists.
         if (remaining.has(rule)) return false;

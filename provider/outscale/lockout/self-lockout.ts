@@ -10,13 +10,11 @@ import { PortcullisError } from "../../shared/errors";
 import { coversAllRanges } from "../../shared/ranges";
 import { decideAccess, type AccessRule } from "./access-decision";
 import { readAccess, type AccountAccess, type ApiRule, type ApiContext } from "./account-access";
-import { isRefusedByRules, type ClientCertificate, type OutscaleApi } from "../api/client";
-import { deleteOnce } from "../api/exactly-once";
+import { CACHED, isRefusedByRules, type ClientCertificate, type OutscaleApi } from "../api/client";
 import { listPlanCertificates } from "./fallback-certificates";
 import { probeAccess } from "./probe";
 import { listDeclaredAuthorities } from "./protected-identities";
-import { READ_CACHE_MS } from "../read-cache";
-import { createRule, overwriteRule, readRules, removeRule } from "../rule/rule-calls";
+import { createRule, overwriteRule, readCas, readRules, removeCa, removeRule } from "../rule/rule-calls";
 import { toCriteria, type DescribedCriteria } from "../rule/rule-criteria";
 import { getRunState } from "../run-state";
 import { nameArgument, nameSetting } from "../../shared/text/naming";
@@ -41,7 +39,7 @@ export interface RuleChange {
 export async function guardSelfLockout(change: RuleChange, context: ApiContext): Promise<void> {
     const { client } = context;
     if (!getRunState(context).preventsSelfLockout) return change.execute(client);
-    const access = await readAccess(client, listDeclaredAuthorities(context), READ_CACHE_MS);
+    const access = await readAccess(client, listDeclaredAuthorities(context), CACHED);
     const stackCertificates = listPlanCertificates(context);
     // The plan lists a configured certificate only if its rules admit it. Any other one always needs a trial.
     const usesConfiguredCertificate = stackCertificates.length === 0 && client.hasCertificate;
@@ -79,14 +77,9 @@ export function isTrialObject({ Description }: Pick<ApiRule, "Description">): bo
 
 /** Deletes the temporary rules and authorities of trials, including those that a killed run left behind. */
 export async function removeTrialObjects(api: OutscaleApi): Promise<void> {
-    const options = { maxAgeMs: READ_CACHE_MS };
-    const rules = await readRules(api, options);
-    for (const rule of rules.filter(isTrialObject)) await removeRule(api, rule.ApiAccessRuleId);
-    const { Cas } = await api.call("ReadCas", {}, options);
-    for (const { CaId } of Cas.filter(isTrialObject)) {
-        const exists = async () => (await api.call("ReadCas", {})).Cas.some((ca) => ca.CaId === CaId);
-        await deleteOnce({ remove: () => api.call("DeleteCa", { CaId }), exists });
-    }
+    for (const rule of (await readRules(api, CACHED)).filter(isTrialObject))
+        await removeRule(api, rule.ApiAccessRuleId);
+    for (const { CaId } of (await readCas(api, CACHED)).filter(isTrialObject)) await removeCa(api, CaId);
 }
 
 async function changeAfterTrial(
@@ -95,14 +88,14 @@ async function changeAfterTrial(
     context: ApiContext,
 ): Promise<void> {
     const { client } = context;
-    const { ApiAccessRules } = await client.call("ReadApiAccessRules", {});
-    const rule = ApiAccessRules.find(({ ApiAccessRuleId }) => ApiAccessRuleId === id);
+    const rules = await readRules(client);
+    const rule = rules.find(({ ApiAccessRuleId }) => ApiAccessRuleId === id);
     if (rule === undefined) return execute(client);
     const rescue = await createRescueCertificate(context.now());
     const request = { CaPem: rescue.authorityPem, Description: TRIAL_DESCRIPTION };
     const { Ca } = await client.call("CreateCa", request);
     const rescueOnlyCriteria = { caIds: [Ca.CaId], cns: [], ipRanges: [], description: TRIAL_DESCRIPTION };
-    await createRule(client, rescueOnlyCriteria, TRIAL_DESCRIPTION, ApiAccessRules);
+    await createRule(client, rescueOnlyCriteria, rules);
     const rescueApi = client.withFallbackCertificate(rescue);
     try {
         // To try a deletion, make the rule admit only the rescue certificate, so that a rollback keeps the rule's id.

@@ -14,27 +14,25 @@ import {
     type UncheckedInputs,
 } from "../../engine/resource";
 import type { AccessResult, Message } from "../../shared/access/result";
-import { readRules } from "../rule/rule-calls";
+import { readRules, removeCa } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
 import { readAccess, type ApiContext } from "../lockout/account-access";
 import { apiAccessProof, proveAccess, type ProofInputs, type ProofState } from "../plan/api-access-proof";
 import { filterUndeclaredRules } from "../rule/api-access-rule-record";
-import type { OutscaleApi } from "../api/client";
+import { CACHED, type OutscaleApi } from "../api/client";
 import { removeTrialObjects } from "../lockout/self-lockout";
 import { dropDeletedRules, type FormerRule } from "../plan/former-rules";
 import { getResourceApi } from "../lockout/fallback-certificates";
 import { describeRule, type ProtectedIdentity } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
-import { READ_CACHE_MS } from "../read-cache";
 import { dropConfirmedLockouts } from "../run-state";
 import { restoreRules } from "../rule/retired-api-access-rule";
-import { classifyRules } from "../plan/classify-rules";
 import { describeAccessChange } from "./access-change";
 import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
 import { findLeftovers } from "./leftovers";
-import { removeCa } from "../ca/ca";
 import { readHints, type Hints } from "./hints";
 import { describeHandovers } from "../certificates/handover";
+import { classifyRules } from "../plan/declared-rule";
 
 const PARTIAL_RUN_NOTE =
     "This run skips part of the component, so old access might remain until a full `pulumi up`.";
@@ -175,7 +173,7 @@ async function findDroppedRules(
     context: ApiContext,
 ): Promise<readonly string[]> {
     const api = getResourceApi(context, inputs);
-    const liveRules = await readRules(api, { maxAgeMs: READ_CACHE_MS });
+    const liveRules = await readRules(api, CACHED);
     const ruleIds = listRuleIds(component);
     const declaredIds = inputs.rules.map(({ ruleId }) => ruleId);
     const idsToKeep = new Set([...declaredIds, ...(inputs.knownRules ?? []), ...api.claimedIds]);
@@ -208,7 +206,7 @@ async function finishDeployment(
         // Delete the temporary rules and authorities that were created to test a change for lock-outs.
         await removeTrialObjects(apiContext.client);
     }
-    const { rules: liveRules } = await readAccess(apiContext.client, [], READ_CACHE_MS);
+    const { rules: liveRules } = await readAccess(apiContext.client, [], CACHED);
     // For a rule that this run excludes, store the live criteria instead of the declared ones.
     const rules = state.rules.map((rule) => {
         if (rule.isKept === true || component.checkedRules.has(rule.name)) return rule;

@@ -21,7 +21,9 @@ import { getComponentRun, initComponentRun } from "./component-run";
 import { readHints } from "./hints";
 import { findGenerationPem } from "./saved-outputs";
 import { toWarnings, type Message } from "../../shared/access/result";
+import { ignoreIf } from "../../shared/errors";
 import { nameArgument } from "../../shared/text/naming";
+import { readCasByFingerprint } from "../rule/rule-calls";
 
 interface Recovery {
     /** The certificate of a previous generation whose resource was lost. It stays accepted, but has no private key. */
@@ -85,12 +87,8 @@ async function isOnAccount(pem: string, context: Context<OutscaleApi>): Promise<
         const api = withFallbackCertificates(onlineContext.client, { clientCertificates });
         // Throws if the credentials belong to another account than the stack's.
         await verifyAccount(api, NO_EVIDENCE, false, onlineContext);
-        const { Cas } = await api.call("ReadCas", { Filters: { CaFingerprints: [fingerprintSha1(pem)] } });
-        return Cas.length > 0;
-    }).catch((error: unknown) => {
-        if (isServiceFailure(error)) return undefined;
-        throw error;
-    });
+        return (await readCasByFingerprint(api, fingerprintSha1(pem))).length > 0;
+    }).catch(ignoreIf(isServiceFailure));
     return isUploaded ?? true;
 }
 

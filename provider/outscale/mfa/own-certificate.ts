@@ -16,9 +16,11 @@ import { parsePlannedRule } from "../lockout/planned-access";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
 import { pemSchema } from "../schemas";
 import { EVERYBODY } from "../../shared/access/table";
+import { ignoreIf } from "../../shared/errors";
 import { locatePage } from "../../shared/manual";
 import type { PlanHints } from "./hints";
 import { nameArgument, nameSetting } from "../../shared/text/naming";
+import { readRules } from "../rule/rule-calls";
 
 /** What Pulumi can present with the key in its settings. */
 export interface OwnCertificates {
@@ -131,15 +133,9 @@ const onlyFormerKeysSchema = z.object({
 /** Checks whether the plan's state has only keys of former operators, and Pulumi gets in with its own certificate. */
 export async function canForgetFormerKeys(state: object, context: ApiContext): Promise<boolean> {
     if (!onlyFormerKeysSchema.safeParse(state).success) return false;
-    const isAdmitted = await runIfOnline(context, async ({ client }) => {
-        if (client.configuredCertificate === undefined) return false;
-        try {
-            await client.withOnlyCertificate(client.configuredCertificate).call("ReadApiAccessRules", {});
-            return true;
-        } catch (error) {
-            if (isRefusedByRules(error)) return false;
-            throw error;
-        }
+    const rules = await runIfOnline(context, async ({ client }) => {
+        const own = client.configuredCertificate;
+        return own && readRules(client.withOnlyCertificate(own)).catch(ignoreIf(isRefusedByRules));
     });
-    return isAdmitted === true;
+    return rules !== undefined;
 }

@@ -12,12 +12,12 @@ import { listAuthorityPems, type DeclaredPlan, type PlanFacts } from "./plan-fac
 type Failures = readonly CheckFailure[];
 
 /** Only the first check that fails is reported, since the later ones may just follow from it. */
-const CHECKS = [
-    checkUndeclaredSession,
+const CHECKS: readonly ((facts: PlanFacts) => Failures)[] = [
+    ({ undeclaredSession }) => undeclaredSession,
     checkKeptRules,
     checkRemovedHolders,
-    checkPulumiAccess,
-    checkHandovers,
+    ({ ownAccess: { failure } }) => (failure === undefined ? [] : [failure]),
+    (facts) => reviewEarlierCertificates(facts).failures,
     checkBackupRanges,
     checkTrustedSession,
 ];
@@ -54,18 +54,6 @@ function checkKeptRules({ checked, hints, live, oldInputs, now, protectedByDefau
     });
     const isSame = rules.every((rule, index) => rule === asArray(checked.rules)[index]);
     return isSame ? [] : validatePlan({ ...checked, rules }, now, protectedByDefault).failures;
-}
-
-function checkUndeclaredSession({ undeclaredSession }: PlanFacts): Failures {
-    return undeclaredSession;
-}
-
-function checkPulumiAccess({ ownAccess: { failure } }: PlanFacts): Failures {
-    return failure === undefined ? [] : [failure];
-}
-
-function checkHandovers(facts: PlanFacts): Failures {
-    return reviewEarlierCertificates(facts).failures;
 }
 
 function checkTrustedSession({ sessionObstacles }: PlanFacts): Failures {

@@ -6,21 +6,14 @@ import { hasUnknown } from "../../engine/inputs";
 import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
 import { parseResources } from "../../engine/stored-resources";
 import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lockout/account-access";
-import {
-    formatOperatorNote,
-    asArray,
-    joinNotes,
-    validatePlan,
-    type CheckedPlan,
-} from "../plan/api-access-plan";
+import { asArray, formatOperatorNote, validatePlan, type CheckedPlan } from "../plan/api-access-plan";
 import { describeAccount } from "../binding/account-heading";
-import { isRefusedByRules, type OutscaleApi } from "../api/client";
+import { CACHED, isRefusedByRules, type OutscaleApi } from "../api/client";
 import { NO_EVIDENCE } from "../binding/evidence";
 import { runIfOnline } from "../binding/online";
 import { verifyAccount } from "../binding/verify-account";
 import { readPolicyForPlan } from "../policy/account-record";
 import { findUndeclaredSession } from "../policy/undeclared-session";
-import { READ_CACHE_MS } from "../read-cache";
 import { getRunState, listRunCertificates } from "../run-state";
 import { holderSchema, type Holder } from "../plan/access-summary";
 import type { LiveAccount, PlanSnapshot } from "./access-change";
@@ -34,6 +27,7 @@ import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses, findUnlistedNames } from "../certificates/handover";
 import { filterChildren, toCertificateRules, updateCertificateList } from "../certificates/update-list";
 import { addStackCertificates } from "../binding/stack-records";
+import { readCas, readRules } from "../rule/rule-calls";
 import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
 
 /** What the program declares, compared with the plan's last inputs. */
@@ -111,6 +105,7 @@ export async function gatherFacts(
     // The session of an ApiAccessPolicy beside the component outlasts the update too.
     const hasSession =
         hints.hasSession === true || (live?.policy?.requireTrustedEnv === true && !hints.hadSession);
+    const notes = [formatOperatorNote(checked, now) ?? [], hasSession ? SESSION_FOOTNOTE : []].flat();
     return {
         ...plan,
         renewed,
@@ -131,7 +126,7 @@ export async function gatherFacts(
             ...(isNarrowedUnasked ? findUnlistedNames(certificates, lastRules, checked.protect, now) : []),
         ],
         account: describeAccount(context),
-        footnote: joinNotes(formatOperatorNote(checked, now), hasSession ? SESSION_FOOTNOTE : undefined),
+        footnote: notes.length === 0 ? undefined : notes.join("\n"),
         now,
     };
 }
@@ -159,11 +154,9 @@ function readAccount(
         const api = withFallbackCertificates(online.client, { clientCertificates });
         try {
             await verifyAccount(api, { ...NO_EVIDENCE, accountId }, false, online);
-            const options = { maxAgeMs: READ_CACHE_MS };
-            const { ApiAccessRules } = await api.call("ReadApiAccessRules", {}, options);
-            const { Cas } = await api.call("ReadCas", {}, options);
+            const [rules, cas] = [await readRules(api, CACHED), await readCas(api, CACHED)];
             const policy = await readPolicyForPlan(api, online.declared.isDeployment);
-            return { rules: ApiAccessRules, cas: Cas, policy, api };
+            return { rules, cas, policy, api };
         } catch (error) {
             const expired = explainExpiredAuthority(error, savedOutputs, online.now());
             if (expired !== undefined) throw expired;

@@ -4,11 +4,15 @@ import { isKnown } from "../../engine/inputs";
 import type { PlannedInputs } from "../../engine/resource";
 import { listReplaced } from "../../pki/clients/client-run";
 import type { CertificateList } from "../../pki/clients/history";
-import type { ApiContext } from "../lockout/account-access";
+import { readValidityPeriod } from "../../pki/x509/chain";
+import { coversAllRanges } from "../../shared/ranges";
+import type { ClientCertificate } from "../api/client";
+import { decideAccess } from "../lockout/access-decision";
+import { toAccountAccess, type ApiContext } from "../lockout/account-access";
 import type { ApiAccessPlanInputs, ApiAccessPlanState } from "../plan/api-access-plan";
 import { isListImplied } from "../upgrade-state";
+import type { PlanSnapshot } from "./access-change";
 import { getComponentRun } from "./component-run";
-import { filterNeededKeys } from "./former-keys";
 
 export interface AccountMfaPlanInputs extends ApiAccessPlanInputs {
     /** Whether the rules admit only the common names of the declared clients. */
@@ -66,4 +70,30 @@ export function completePlanState(
         ...(needed.length > 0 && { formerCertificates: needed }),
         ...(times.length > 0 && { refusedSince: Object.fromEntries(times) }),
     };
+}
+
+/**
+ * Keeps a key only if the account, as it is before the deployment, admits it from somewhere that it does not admit the
+ * current certificate. If no client has a key any more, `canForgetFormerKeys` decides.
+ */
+function filterNeededKeys<Key extends ClientCertificate>(
+    former: readonly Key[],
+    current: ClientCertificate | undefined,
+    { live, savedOutputs, now }: PlanSnapshot,
+): Key[] {
+    const unexpired = former.filter(
+        ({ certificatePem }) => readValidityPeriod(certificatePem).notAfter > now,
+    );
+    if (current === undefined || live === undefined || savedOutputs === undefined) return unexpired;
+    const { rules } = toAccountAccess(live.rules, live.cas, savedOutputs.authorityPems);
+    const decide = ({ certificatePem }: ClientCertificate) =>
+        decideAccess(rules, { name: "Pulumi", certificatePem }, now);
+    const hasWorked =
+        savedOutputs.lastDeployment.clientCertificates[0]?.certificatePem === current.certificatePem;
+    const { admitted } = decide(current);
+    const isAsDeployed = Object.values(savedOutputs.ruleIds).every((own) =>
+        rules.some(({ id }) => id === own),
+    );
+    if (hasWorked && admitted.length > 0 && isAsDeployed) return [];
+    return unexpired.filter((key) => !coversAllRanges(admitted, decide(key).possible));
 }

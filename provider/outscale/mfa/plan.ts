@@ -18,6 +18,7 @@ import {
 import { parseClientCertificates } from "../plan/plan-inputs";
 import { toWarnings, type Message } from "../../shared/access/result";
 import { CONFIRMED_LOCKOUT, MAX_NAMES } from "../../shared/access/table";
+import { ignoreIf } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { describeAccount, lookUpAccount } from "../binding/account-heading";
 import { isRefusedByRules, type OutscaleApi } from "../api/client";
@@ -108,16 +109,11 @@ async function checkPlainPlan(
     if (note.some((message) => typeof message !== "string")) {
         const clientCertificates = [inputs, oldInputs].flatMap(parseClientCertificates);
         await lookUpAccount(context, clientCertificates);
-        const policy = await runIfOnline(context, ({ client, declared }) =>
-            readPolicyForPlan(
-                withFallbackCertificates(client, { clientCertificates }),
-                declared.isDeployment,
-            ).catch((error: unknown) => {
-                // The resources that need the account explain why its rules refuse Pulumi.
-                if (isRefusedByRules(error)) return undefined;
-                throw error;
-            }),
-        );
+        const policy = await runIfOnline(context, ({ client, declared }) => {
+            const api = withFallbackCertificates(client, { clientCertificates });
+            // The resources that need the account explain why its rules refuse Pulumi.
+            return readPolicyForPlan(api, declared.isDeployment).catch(ignoreIf(isRefusedByRules));
+        });
         const failures = await findUndeclaredSession(policy, context);
         if (failures.length > 0) return { ...result, failures };
     }

@@ -240,11 +240,6 @@ export function buildStoredSummary(
     return summarizeHolders(planned, last, new Date(Math.max(0, ...startTimes)));
 }
 
-export function joinNotes(...notes: readonly (string | undefined)[]): string | undefined {
-    const definedNotes = notes.filter((note) => note !== undefined);
-    return definedNotes.length === 0 ? undefined : definedNotes.join("\n");
-}
-
 export function formatOperatorNote(planned: CheckedPlan, now: Date): string | undefined {
     return formatAddressOnlyNote(getRulesAndProbe(planned), now);
 }

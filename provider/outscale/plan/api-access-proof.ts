@@ -11,7 +11,7 @@ import { checkInputs, hasUnknown } from "../../engine/inputs";
 import { NOTHING_CHANGED, UNKNOWN, type Context, type ResourceType } from "../../engine/resource";
 import { toAccessRule, readAccess, withoutRule, type AccountAccess } from "../lockout/account-access";
 import { decideAccess, type AccessRule } from "../lockout/access-decision";
-import type { OutscaleApi } from "../api/client";
+import { CACHED, type OutscaleApi } from "../api/client";
 import { toApiRule, recordedRuleSchema, type RecordedRule } from "../rule/recorded-rule";
 import {
     listDeclaredAuthorities,
@@ -23,7 +23,7 @@ import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockou
 import { PROOF_TOKEN } from "./plan-inputs";
 import { findFormerRules, type FormerRule } from "./former-rules";
 import { probeAccess } from "../lockout/probe";
-import { declaredRuleSchema, type DeclaredRule } from "./declared-rule";
+import { classifyRules, declaredRuleSchema, type DeclaredRule } from "./declared-rule";
 import { toCheckFailures, findPlannedLockout, findProbeFailures } from "../lockout/planned-access";
 import {
     describeLockout,
@@ -36,9 +36,7 @@ import {
 } from "../lockout/protection";
 import type { Lockout } from "../lockout/refusal-text";
 import { findRetirements, restoreRules } from "../rule/retired-api-access-rule";
-import { READ_CACHE_MS } from "../read-cache";
 import { getRunState } from "../run-state";
-import { classifyRules } from "./classify-rules";
 import { OTHER_RULES_TITLE } from "./access-table";
 import { isSameSet } from "../rule/rule-equality";
 import { storedCertificates } from "../stored-certificates";
@@ -143,7 +141,7 @@ export const apiAccessProof: ResourceType<ProofInputs, ProofState, OutscaleApi> 
 
     async read(id, { refreshed, ...state }, context) {
         if (state.restores === undefined) return { id, state };
-        const { rules } = await readAccess(await getApiForRefresh(context, state), [], READ_CACHE_MS);
+        const { rules } = await readAccess(await getApiForRefresh(context, state), [], CACHED);
         const { missing, others } = classifyRules(rules, state.rules);
         const otherRules = others.map(describeRule);
         const provenOtherRules = refreshed?.provenOtherRules ?? state.otherRules;

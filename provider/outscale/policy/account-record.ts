@@ -1,9 +1,9 @@
 /** Defines the record of an OUTSCALE account's original access keys and policy, as they were before any change. */
 import { z } from "zod";
+import { ignoreIf } from "../../shared/errors";
 import type { OwnedKey } from "../access-key/account-keys";
-import type { CallOptions, OutscaleApi } from "../api/client";
+import { CACHED, type CallOptions, type OutscaleApi } from "../api/client";
 import { isPermissionDenied } from "../api/errors";
-import { READ_CACHE_MS } from "../read-cache";
 import type { Policy } from "./trusted-session";
 
 export const ownedKeySchema = z.object({
@@ -40,8 +40,5 @@ export async function readPolicy(api: OutscaleApi, options: CallOptions = {}): P
 
 /** Returns undefined if a preview may not read the policy: previews often run with a key that has fewer rights. */
 export function readPolicyForPlan(api: OutscaleApi, isDeployment: boolean): Promise<Policy | undefined> {
-    return readPolicy(api, { maxAgeMs: READ_CACHE_MS }).catch((error: unknown) => {
-        if (isDeployment || !isPermissionDenied(error)) throw error;
-        return undefined;
-    });
+    return readPolicy(api, CACHED).catch(ignoreIf((error) => !isDeployment && isPermissionDenied(error)));
 }

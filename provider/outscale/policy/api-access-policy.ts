@@ -20,13 +20,12 @@ import {
 import { listAllKeys } from "../access-key/account-keys";
 import { readAccess } from "../lockout/account-access";
 import { accountRecordSchema, readPolicy } from "./account-record";
-import type { OutscaleApi } from "../api/client";
+import { CACHED, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockout/fallback-certificates";
 import { toMaxExpirationDuration, maxExpirationSchema, toMaxExpirationSeconds } from "./inputs";
 import { probeAccess } from "../lockout/probe";
-import { READ_CACHE_MS } from "../read-cache";
-import { clientCertificateSchema, protectionOrPlanFields } from "../schemas";
+import { certificateFields, clientCertificateSchema } from "../schemas";
 import type { Takeover } from "../takeover";
 import {
     describeObstacles,
@@ -52,8 +51,7 @@ const schema = z.object({
     blockingRules: z.array(z.string()).default([]),
     record: accountRecordSchema.optional(),
     probe: clientCertificateSchema.optional(),
-    clientCertificates: protectionOrPlanFields.clientCertificates,
-    plan: protectionOrPlanFields.plan,
+    ...certificateFields,
 });
 
 /**
@@ -101,7 +99,7 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
     /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
     async drift(_id, state, inputs, context) {
         if (inputs.onlyRelax) return NOTHING_CHANGED;
-        const live = await readPolicy(getResourceApi(context, inputs, state), { maxAgeMs: READ_CACHE_MS });
+        const live = await readPolicy(getResourceApi(context, inputs, state), CACHED);
         if (isSamePolicy(live, toPolicy(inputs))) return NOTHING_CHANGED;
         return { changed: ["maxAccessKeyExpiration", "requireTrustedEnv"], replaces: [] };
     },
@@ -117,7 +115,7 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
 
     async read(id, state, context) {
         const api = await getApiForRefresh(context, state);
-        const livePolicy = await readPolicy(api, { maxAgeMs: READ_CACHE_MS });
+        const livePolicy = await readPolicy(api, CACHED);
         // With `onlyRelax`, a live policy that is no stricter than the declared one is not drift.
         if (state.onlyRelax && !isStricter(livePolicy, toPolicy(state))) return { id, state };
         const { maxAccessKeyExpiration: _recordedLimit, applied = toPolicy(state), ...kept } = state;

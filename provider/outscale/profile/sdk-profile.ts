@@ -12,7 +12,7 @@ import { readCompanion } from "../../shared/files/store";
 import { findWriteProblem } from "../../shared/files/writable";
 import { joinNames } from "../../shared/text/join-names";
 import { checkInputs, isKnown } from "../../engine/inputs";
-import type { CheckFailure, Context, CreateResult, ResourceType } from "../../engine/resource";
+import type { Context, CreateResult, ResourceType } from "../../engine/resource";
 import { withDefaultLocation } from "./default-location";
 import { buildCertificateFile, findCertificateFileProblem, locateCertificateFile } from "./certificate-file";
 import { openNewProfile, openWrittenProfile, pickWrittenKeys, type SdkProfileRecord } from "./editor";
@@ -83,17 +83,17 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
             ),
 
         async findFailures({ path, profile, clientCertificateFile: file }) {
-            const failures: CheckFailure[] = [];
-            const addFailure = (property: string, reason: string | undefined) => {
-                if (reason !== undefined) failures.push({ property, reason });
+            const reasons = {
+                path:
+                    isKnown<string>(path) && isKnown<string>(profile)
+                        ? await findProfileProblem(path, profile)
+                        : undefined,
+                clientCertificateFile:
+                    typeof file === "string" ? await findCertificateFileProblem(file) : undefined,
             };
-            if (isKnown<string>(path) && isKnown<string>(profile)) {
-                addFailure("path", await findProfileProblem(path, profile));
-            }
-            if (isKnown<string | undefined>(file) && file !== undefined) {
-                addFailure("clientCertificateFile", await findCertificateFileProblem(file));
-            }
-            return failures;
+            return Object.entries(reasons).flatMap(([property, reason]) =>
+                reason === undefined ? [] : { property, reason },
+            );
         },
     },
 

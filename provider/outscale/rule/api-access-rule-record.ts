@@ -10,35 +10,28 @@ import { checkInputs } from "../../engine/inputs";
 import type { ResourceType } from "../../engine/resource";
 import { isSameApiRule } from "./rule-criteria";
 import {
-    toApiRule,
     matchesCriteria,
     recordedRuleSchema,
-    toRecordedRule,
     searchCriteriaSchema,
-    type SearchCriteria,
+    toApiRule,
+    toRecordedRule,
     type RecordedRule,
 } from "./recorded-rule";
 import { criteriaComparators } from "./rule-equality";
 import { getResourceApi } from "../lockout/fallback-certificates";
 import { findRetiredRules, listRunCertificates } from "../run-state";
-import { protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
+import { certificateFields } from "../schemas";
 import type { ApiRule } from "../lockout/account-access";
 import type { OutscaleApi } from "../api/client";
 import { nameArgument, spellArgument } from "../../shared/text/naming";
 
-const { clientCertificates, plan } = protectionOrPlanFields;
 const schema = searchCriteriaSchema.extend({
-    clientCertificates,
-    plan,
+    ...certificateFields,
+    /** Ids of rules to ignore, even if they match. */
     knownRules: z.array(z.string()).optional(),
 });
 
-/** `plan` is the name of an ApiAccessPlan resource, which then supplies the client certificates for API calls. */
-export interface RecordInputs
-    extends SearchCriteria, Pick<ProtectionOrPlanInputs, "clientCertificates" | "plan"> {
-    /** Ids of rules to ignore, even if they match. */
-    readonly knownRules?: readonly string[] | undefined;
-}
+export type RecordInputs = Readonly<z.output<typeof schema>>;
 
 export interface RecordState extends RecordInputs {
     /** The matching rule; absent if the account had none. */

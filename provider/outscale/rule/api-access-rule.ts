@@ -14,13 +14,12 @@ import {
 import { deleteRuleSafely, updateRuleSafely } from "./safe-changes";
 import { createRule, readRules } from "./rule-calls";
 import type { ApiRule } from "../lockout/account-access";
-import type { CallOptions, OutscaleApi } from "../api/client";
+import { CACHED, type CallOptions, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { getProtectedForDeletion, getProtectedIdentities } from "../lockout/protected-identities";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { assertRestorable } from "../policy/limits";
-import { READ_CACHE_MS } from "../read-cache";
 import {
     toCriteria,
     isSameApiRule,
@@ -120,7 +119,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
 
     /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
     async drift(id, state, inputs, context) {
-        const live = await readRule(getResourceApi(context, inputs, state), id, { maxAgeMs: READ_CACHE_MS });
+        const live = await readRule(getResourceApi(context, inputs, state), id, CACHED);
         if (live === undefined) return { changed: ["ruleId"], replaces: ["ruleId"] };
         return isSameApiRule(live, inputs) ? NOTHING_CHANGED : { changed: RULE_PROPERTIES, replaces: [] };
     },
@@ -142,7 +141,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
             }
             return { id, state: { ...inputs, ruleId: id, found: toCriteria(live) } };
         }
-        const created = await createRule(api, inputs, inputs.description, ApiAccessRules);
+        const created = await createRule(api, inputs, ApiAccessRules);
         api.claimedIds.add(created.ApiAccessRuleId);
         return { id: created.ApiAccessRuleId, state: { ...inputs, ruleId: created.ApiAccessRuleId } };
     },
@@ -155,7 +154,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
 
     async read(id, state, context) {
         const api = await getApiForRefresh(context, state);
-        const live = await readRule(api, id, { maxAgeMs: READ_CACHE_MS });
+        const live = await readRule(api, id, CACHED);
         if (live === undefined) return undefined;
         const { applied = { caIds: state.caIds, cns: state.cns, ipRanges: state.ipRanges }, ...kept } = state;
         const isChanged = state.found !== undefined && !hasSameCriteria(toCriteria(live), applied);
@@ -212,8 +211,7 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
 
 export const ruleTakeover: Takeover<ApiAccessRuleInputs> = {
     findId: async (inputs, api) =>
-        findReusableRule(inputs, await readRules(api, { maxAgeMs: READ_CACHE_MS }), api)?.object
-            .ApiAccessRuleId,
+        findReusableRule(inputs, await readRules(api, CACHED), api)?.object.ApiAccessRuleId,
     async review(inputs, read) {
         const { adoptId } = inputs;
         const live = typeof adoptId === "string" ? await read((api) => readRule(api, adoptId)) : undefined;
@@ -237,19 +235,11 @@ function findRule(rules: readonly ApiRule[], id: string): ApiRule | undefined {
 
 function findInvalidCombinations(inputs: PlannedInputs<ApiAccessRuleInputs>): CheckFailure[] {
     const isEmpty = (list: unknown): boolean => Array.isArray(list) && list.length === 0;
-    const hasEntries = (list: unknown): boolean => list !== UNKNOWN && !isEmpty(list);
-    if (hasEntries(inputs.cns) && isEmpty(inputs.caIds)) {
+    if (!isEmpty(inputs.caIds)) return [];
+    if (inputs.cns !== UNKNOWN && !isEmpty(inputs.cns))
         return [{ property: "cns", reason: `Common names require a CA. Set ${nameArgument("caIds")} too.` }];
-    }
-    if (isEmpty(inputs.caIds) && isEmpty(inputs.ipRanges)) {
-        return [
-            {
-                property: "caIds",
-                reason: `A rule needs at least one of ${nameArgument("caIds")} and ${nameArgument("ipRanges")}.`,
-            },
-        ];
-    }
-    return [];
+    const reason = `A rule needs at least one of ${nameArgument("caIds")} and ${nameArgument("ipRanges")}.`;
+    return isEmpty(inputs.ipRanges) ? [{ property: "caIds", reason }] : [];
 }
 
 function findReusableRule(inputs: ApiAccessRuleInputs, existing: readonly ApiRule[], api: OutscaleApi) {

@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { ApiAccessRule } from "../api/objects";
 import { hasSameRanges, isSameSet } from "./rule-equality";
 import { ipRangeSchema } from "../schemas";
+import { toCriteria } from "./rule-criteria";
 
 /** A rule as it was found on the account. */
 export interface RecordedRule {
@@ -37,8 +38,7 @@ export const searchCriteriaSchema = z.object({
 export type SearchCriteria = z.output<typeof searchCriteriaSchema>;
 
 export function toRecordedRule(rule: ApiAccessRule): RecordedRule {
-    const { ApiAccessRuleId, Description, CaIds, Cns, IpRanges } = rule;
-    return { ruleId: ApiAccessRuleId, description: Description, caIds: CaIds, cns: Cns, ipRanges: IpRanges };
+    return { ruleId: rule.ApiAccessRuleId, ...toCriteria(rule) };
 }
 
 export function matchesCriteria(rule: ApiAccessRule, criteria: SearchCriteria): boolean {

@@ -13,46 +13,39 @@ import { filterUndeclaredRules } from "./api-access-rule-record";
 import { isTrialObject } from "../lockout/self-lockout";
 import { BY_KEY_ALONE, EVERYBODY, formatSection, type AccessEntry } from "../../shared/access/table";
 import {
-    toApiRule,
     matchesCriteria,
     recordedRuleSchema,
-    toRecordedRule,
     searchCriteriaSchema,
-    type SearchCriteria,
+    toApiRule,
+    toRecordedRule,
     type RecordedRule,
 } from "./recorded-rule";
 import { findRetiredRules } from "../run-state";
-import type { ClientCertificate, OutscaleApi } from "../api/client";
+import { CACHED, type ClientCertificate, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getProtectedIdentities } from "../lockout/protected-identities";
 import { listPlanCertificates, getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { PROOF_TOKEN } from "../plan/plan-inputs";
 import { assertRestorable } from "../policy/limits";
 import { probeAccess } from "../lockout/probe";
-import { READ_CACHE_MS } from "../read-cache";
 import { isSameApiRule, isSameRule } from "./rule-criteria";
 import type { ProtectedIdentity } from "../lockout/protection";
-import { protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
+import { protectionOrPlanFields } from "../schemas";
 import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 const schema = z.object({
-    record: recordedRuleSchema.optional(),
+    /** The rule as ApiAccessRuleRecord found it; absent if the account had none. */
+    record: z.optional<z.ZodType<RecordedRule>>(recordedRuleSchema),
+    /** The search criteria for the rule. They identify the rule even if `record` is absent. */
     criteria: z.strictObject(searchCriteriaSchema.shape).default({}),
+    /** The id of the ApiAccessProof that must pass before the rule is deleted. */
     proof: z.string().optional(),
+    /** Ids of rules to keep, even if they match the criteria. */
     knownRules: z.array(z.string()).optional(),
     ...protectionOrPlanFields,
 });
 
-export interface RetiredInputs extends ProtectionOrPlanInputs {
-    /** The rule as ApiAccessRuleRecord found it; absent if the account had none. */
-    readonly record?: RecordedRule | undefined;
-    /** The search criteria for the rule. They identify the rule even if `record` is absent. */
-    readonly criteria: SearchCriteria;
-    /** The id of the ApiAccessProof that must pass before the rule is deleted. */
-    readonly proof?: string | undefined;
-    /** Ids of rules to keep, even if they match the criteria. */
-    readonly knownRules?: readonly string[] | undefined;
-}
+export type RetiredInputs = Readonly<z.output<typeof schema>>;
 
 export interface RetiredState extends RetiredInputs {
     /** The rules that this resource has retired, and that `delete` restores. */
@@ -99,7 +92,7 @@ export const retiredApiAccessRule: ResourceType<RetiredInputs, RetiredState, Out
 
     async read(id, { reopenedBy: _last, ...state }, context) {
         const api = await getApiForRefresh(context, state);
-        const liveRules = await readRules(api, { maxAgeMs: READ_CACHE_MS });
+        const liveRules = await readRules(api, CACHED);
         // Report the resource as deleted if the rule is back, so that the next run retires it again.
         const isBack = state.restores.some((record) => findLiveRule(liveRules, record) !== undefined);
         if (isBack) return undefined;
@@ -132,7 +125,9 @@ export async function restoreRules(restores: readonly RecordedRule[], context: A
         const willRestore = (other: RetiredInputs) =>
             other.record !== undefined || wasRetiredEarlier(record, other, context);
         if (retirements.some(willRestore)) continue;
-        if (retirements.length > 0) throw retiredElsewhereError(record);
+        const conflict = "retires it under another name, and that resource found it already deleted";
+        if (retirements.length > 0)
+            throw notRestoredError(`The access rule ${record.ruleId} "${record.description}"`, conflict);
         await assertRestorable(record, api);
         await restoreRule(record, liveRules, context);
     }
@@ -147,7 +142,7 @@ async function restoreRule(
     log?.(formatSection("This run restores access for:", listAccessEntries(record)).join("\n"));
     // Give Pulumi time to print the notice, which it does in the background.
     if (log !== undefined) await sleep(200);
-    await createRule(client, record, record.description, rules);
+    await createRule(client, record, rules);
 }
 
 /** Checks whether a finished deployment of AccountMfa has already retired the rule. */
@@ -205,11 +200,6 @@ export function findRetirements(record: RecordedRule, declared: Declarations): r
         const isMatch = Object.keys(criteria).length > 0 && matchesCriteria(rule, criteria);
         return isMatch || retirement.record?.ruleId === record.ruleId;
     });
-}
-
-function retiredElsewhereError({ ruleId, description }: RecordedRule): PortcullisError {
-    const conflict = "retires it under another name, and that resource found it already deleted";
-    return notRestoredError(`The access rule ${ruleId} "${description}"`, conflict);
 }
 
 /** Deletes the rules and makes a test call with Pulumi's certificate. If the call is refused, restores the rule. */

@@ -1,8 +1,8 @@
 /** Compares the criteria of OUTSCALE API access rules: whether they are the same, wider or narrower. */
 import { isKnown } from "../../engine/inputs";
 import type { PlannedInputs } from "../../engine/resource";
-import type { ApiRule } from "../lockout/account-access";
 import { coversRange, parseRange } from "../../shared/ranges";
+import type { ApiAccessRule } from "../api/calls";
 import { hasSameRanges, isSameSet } from "./rule-equality";
 
 /** A caller must match one entry of every list. An empty list matches any caller. */
@@ -19,7 +19,7 @@ const CRITERIA: readonly Criterion[] = ["caIds", "cns", "ipRanges"];
 
 export type DescribedCriteria = RuleCriteria & { readonly description: string };
 
-export function toCriteria({ CaIds, Cns, IpRanges, Description }: ApiRule): DescribedCriteria {
+export function toCriteria({ CaIds, Cns, IpRanges, Description }: ApiAccessRule): DescribedCriteria {
     return { caIds: CaIds, cns: Cns, ipRanges: IpRanges, description: Description };
 }
 
@@ -31,7 +31,7 @@ export function isSameRule(a: DescribedCriteria, b: DescribedCriteria): boolean 
     return a.description === b.description && hasSameCriteria(a, b);
 }
 
-export function isSameApiRule(rule: ApiRule, expected: DescribedCriteria): boolean {
+export function isSameApiRule(rule: ApiAccessRule, expected: DescribedCriteria): boolean {
     return isSameRule(toCriteria(rule), expected);
 }
 

@@ -39,8 +39,7 @@ export function loadClientCertificate(layer: Layer, sources: SettingSources): Cl
 }
 
 export function loadCaCertificates(caFile: NamedSetting, sources: SettingSources): string {
-    const { name, value } = readPemFile(caFile, sources);
-    return readSettingCertificates(name, value, "trusted");
+    return readSettingCertificates(caFile.name, readSettingFile(caFile, sources, LIMITS.pem), "trusted");
 }
 
 /** The error does not quote the URI, which may contain a PIN. */
@@ -55,7 +54,7 @@ function readPemSetting(setting: PemSetting, counterpart: PemSetting, sources: S
     if (file !== undefined && base64 !== undefined) {
         rejectSetting(file.name, `${file.name} and ${base64.name} are both set.`, "Keep one of them.");
     }
-    if (file !== undefined) return readPemFile(file, sources);
+    if (file !== undefined) return { name: file.name, value: readSettingFile(file, sources, LIMITS.pem) };
     if (base64 !== undefined) return { name: base64.name, value: decodeBase64(base64) };
     const counterpartName = (counterpart.file ?? counterpart.base64)?.name ?? counterpart.name;
     return rejectSetting(
@@ -63,11 +62,6 @@ function readPemSetting(setting: PemSetting, counterpart: PemSetting, sources: S
         `${counterpartName} is set, but ${setting.name} is not.`,
         "Set both in the same place: a certificate and its private key are never read from different places.",
     );
-}
-
-function readPemFile(setting: NamedSetting, sources: SettingSources): NamedSetting {
-    const value = readSettingFile(setting, sources, LIMITS.pem);
-    return { name: setting.name, value };
 }
 
 function decodeBase64({ name, value }: NamedSetting): string {

@@ -79,15 +79,13 @@ const PROFILE_NAMES: SettingNames = {
 };
 
 export function readStackConfigLayer(args: ArgumentSettings): Layer {
-    return readLayer(STACK_CONFIG_NAMES, { ...args }, (name) => name);
+    return readLayer(STACK_CONFIG_NAMES, { ...args });
 }
 
 export function readEnvironmentLayers(
     environment: Readonly<Record<string, string | undefined>>,
 ): readonly Layer[] {
-    return [ENVIRONMENT_NAMES, LEGACY_ENVIRONMENT_NAMES].map((names) =>
-        readLayer(names, environment, (name) => name),
-    );
+    return [ENVIRONMENT_NAMES, LEGACY_ENVIRONMENT_NAMES].map((names) => readLayer(names, environment));
 }
 
 /** @param label names the profile and its file, for error messages */
@@ -104,7 +102,7 @@ export function readNonBlank(name: string, value: string | undefined): NamedSett
 function readLayer(
     names: SettingNames,
     values: Readonly<Record<string, string | undefined>>,
-    describeSetting: (name: string) => string,
+    describeSetting = (name: string) => name,
 ): Layer {
     const readFirst = (candidates: readonly string[]): NamedSetting | undefined =>
         candidates

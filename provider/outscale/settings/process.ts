@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import { readFileText } from "../../shared/input/file-text";
 import type { ReadConfig } from "../../engine/resource";
-import { PortcullisError } from "../../shared/errors";
+import { tryOrUndefined } from "../../shared/errors";
 import { findProfileMarks } from "./profiles";
 import { listProfileCandidates, resolveDefaultProfile, resolveLocation, resolveSettings } from "./resolve";
 import {
@@ -31,12 +31,7 @@ export function withDefaultProfile(config: ReadConfig, profile: string | undefin
 
 /** Checks whether octl's mark applies. An unreadable profile file is reported once its settings are needed. */
 export function hasProfileMarks(args: ArgumentSettings): boolean {
-    try {
-        return findProfileMarks(buildSources(args)) !== undefined;
-    } catch (error) {
-        if (error instanceof PortcullisError) return false;
-        throw error;
-    }
+    return tryOrUndefined(() => findProfileMarks(buildSources(args))) !== undefined;
 }
 
 export function loadDefaultProfile(args: ArgumentSettings): string {

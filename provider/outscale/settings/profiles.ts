@@ -1,6 +1,7 @@
 /** Finds and parses an OUTSCALE profile in `~/.osc/config.json` or the older `~/.osc_sdk/config.json`. */
 import { join } from "node:path";
 import { z } from "zod";
+import { mapValues } from "../../shared/group-by";
 import { parseJson } from "../../shared/input/json";
 import { InputRefused, LIMITS } from "../../shared/input/limits";
 import { joinNamesTruncated } from "../../shared/text/join-names";
@@ -208,7 +209,7 @@ function parseProfileValues(profile: unknown, label: string): Readonly<Record<st
         host: typeof host === "string" && host.trim() !== "" ? `api.{region}.${host.trim()}` : undefined,
         ...convertCliCertificate(parsed.data),
     };
-    return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, value ?? undefined]));
+    return mapValues(values, (value) => value ?? undefined);
 }
 
 /**

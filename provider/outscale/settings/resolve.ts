@@ -1,5 +1,5 @@
 /** Resolves an OUTSCALE account's settings from the stack's configuration, the environment and the profile files. */
-import { PortcullisError } from "../../shared/errors";
+import { tryOrUndefined } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { rejectSetting } from "../../shared/settings/reject";
 import type { NamedSetting } from "../../shared/settings/sources";
@@ -110,18 +110,13 @@ export function listProfileCandidates(
 ): readonly string[] {
     const marks = findProfileMarks(sources);
     if (marks === undefined) return [];
-    return [...new Set([...recorded, "default", ...marks.names])].filter((name) => {
-        try {
-            return (
-                findFirstSetting(listLayersByPrecedence(sources, findProfile(sources, name)), "accessKey") !==
-                undefined
-            );
-        } catch (error) {
-            // A broken profile is only reported if it is used.
-            if (error instanceof PortcullisError) return true;
-            throw error;
-        }
-    });
+    const hasKey = (name: string): boolean =>
+        findFirstSetting(listLayersByPrecedence(sources, findProfile(sources, name)), "accessKey") !==
+        undefined;
+    // A broken profile is only reported if it is used.
+    return [...new Set([...recorded, "default", ...marks.names])].filter(
+        (name) => tryOrUndefined(() => hasKey(name)) ?? true,
+    );
 }
 
 function resolveLocationFromLayers(layers: readonly Layer[]): AccountLocation {
@@ -153,26 +148,19 @@ function resolveKeyPair(layers: readonly Layer[], profileSearch: ProfileSearch):
         ({ accessKey, secretKey }) => accessKey !== undefined || secretKey !== undefined,
     );
     if (layer === undefined) {
-        const profileNames = [...new Set(profileSearch.existingNames)];
-        const profilesNote =
-            profileNames.length === 0
-                ? ""
-                : ` (profiles that exist: ${joinNamesTruncated(profileNames, 10)})`;
+        const { existingNames, missingKeysReason: reason, profileName, file } = profileSearch;
+        const names = joinNamesTruncated([...new Set(existingNames)], 10);
+        const profilesNote = existingNames.length === 0 ? "" : ` (profiles that exist: ${names})`;
         return rejectSetting(
             "accessKeyId",
-            "No access key and secret key were found" +
-                (profileSearch.missingKeysReason === undefined
-                    ? "."
-                    : `: ${profileSearch.missingKeysReason}.`),
+            `No access key and secret key were found${reason === undefined ? "" : `: ${reason}`}.`,
             "Set OSC_ACCESS_KEY and OSC_SECRET_KEY, or accessKeyId and secretKeyId (as a secret) in the stack's " +
-                `configuration, or access_key and secret_key in profile "${profileSearch.profileName}" of ${profileSearch.file}${profilesNote}.`,
+                `configuration, or access_key and secret_key in profile "${profileName}" of ${file}${profilesNote}.`,
         );
     }
     const { accessKey, secretKey, keyNames } = layer;
     if (accessKey === undefined || secretKey === undefined) {
-        const [accessKeyName, secretKeyName] = keyNames;
-        const presentName = accessKey === undefined ? secretKeyName : accessKeyName;
-        const missingName = accessKey === undefined ? accessKeyName : secretKeyName;
+        const [presentName, missingName] = accessKey === undefined ? [keyNames[1], keyNames[0]] : keyNames;
         return rejectSetting(
             missingName,
             `${presentName} is set, but ${missingName} is not.`,

@@ -1,4 +1,6 @@
 /** Defines the settings that the OUTSCALE client needs for an account, and the sources that they come from. */
+import { homedir } from "node:os";
+import { sep } from "node:path";
 import type { FileSources, NamedSetting } from "../../shared/settings/sources";
 import type { ClientCertificate } from "../api/identity";
 
@@ -56,4 +58,10 @@ export type ArgumentSettings = {
 export interface SettingSources extends FileSources {
     readonly arguments: ArgumentSettings;
     readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+/** Completes "key from …". The home directory is left out, because previews are posted to pull requests. */
+export function describeKeySource({ accessKeyName }: OutscaleSettings): string | undefined {
+    if (accessKeyName === "accessKeyId") return "the setting accessKeyId";
+    return accessKeyName?.replace(/^access_key of /, "").replace(` in ${homedir()}${sep}`, ` in ~${sep}`);
 }

@@ -1,11 +1,11 @@
 /** ApiAccessRuleRecord: none, one or several rules that fit, and nothing changed on the account. */
 import { beforeEach, describe, expect, test } from "@jest/globals";
+import { ALLOW_ALL_RULE, COCKPIT_RULE } from "../../../../../components/outscale/account-mfa/rules";
 import type { OutscaleAccount } from "../../../../../emulators/outscale";
 import {
     apiAccessRuleRecord,
     type RecordInputs,
 } from "../../../../../provider/outscale/rule/api-access-rule-record";
-import { COCKPIT_RULE, ALLOW_ALL_RULE } from "../../../../../components/outscale/account-mfa/default-rules";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import {
     accessOf,
