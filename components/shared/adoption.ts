@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../provider/engine/classes/engine";
 import { replaceOptions } from "../../provider/engine/classes/internals";
 import { digestValue } from "../../provider/shared/canonical-json";
-import { PortcullisError } from "../../provider/shared/errors";
+import { ignoreIf, PortcullisError } from "../../provider/shared/errors";
 import { valueIfKnown } from "./arguments/plain-values";
 import { importChecks } from "./owners/check";
 import { withTransformation } from "./transformations";
@@ -41,15 +41,10 @@ export function withImports(
 }
 
 /** Awaits a lookup through the AWS provider. Returns undefined if the object does not exist. */
-export async function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefined> {
-    try {
-        return await lookup;
-    } catch (error) {
-        // The provider reports errors only as text. Codes are matched by case, because a bucket's name may contain one.
-        if (/[Nn]o matching|[Nn]o results|couldn't find|NotFound|NoSuch|empty result/.test(String(error)))
-            return undefined;
-        throw error;
-    }
+export function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefined> {
+    // The provider reports errors only as text. Codes are matched by case, because a bucket's name may contain one.
+    const notFound = /[Nn]o matching|[Nn]o results|couldn't find|NotFound|NoSuch|empty result/;
+    return lookup.catch(ignoreIf((error) => notFound.test(String(error))));
 }
 
 /**

@@ -10,7 +10,7 @@ import {
     type GrantChange,
 } from "../../../provider/shared/access/grant-values";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { ignoreIf, PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import { isObject } from "../arguments/type-guards";
@@ -166,12 +166,8 @@ async function examine(
 
 /** Undefined for a grant that has failed, which the engine does not know. It skips the record then. */
 async function readOutputs(urn: string): Promise<Properties | undefined> {
-    try {
-        return (await readRegisteredOutputs(urn)).outputs;
-    } catch (error) {
-        if (error instanceof PortcullisError) return undefined;
-        throw error;
-    }
+    return (await readRegisteredOutputs(urn).catch(ignoreIf((error) => error instanceof PortcullisError)))
+        ?.outputs;
 }
 
 function differs(property: string, one: Properties, other: Properties): boolean {

@@ -13,7 +13,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { RECORD_SUFFIX, type DeployedChild } from "../state/find-deployment";
 import type { Baseline } from "./attempt";
 import { markSecrets } from "./secret-entries";
-import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import { formatStateDeleteCommand } from "../labels";
 
 export interface RecordContent {
     readonly access: Access;
@@ -69,6 +69,6 @@ function parseRecord({ urn, outputs, secretNames }: DeployedChild): StoredRecord
     throw new PortcullisError({
         code: "InvalidConfiguration",
         problem: `The resource "${parseUrn(urn).name}", which stores who has access, cannot be read, so this change cannot be checked for lock-outs. Nothing was changed.`,
-        remedy: `If a newer release of Portcullis wrote it, use that release. Otherwise restore the state from a backup, or run \`pulumi state delete --force --target-dependents ${shellQuote(urn)}\` and deploy the unchanged program.`,
+        remedy: `If a newer release of Portcullis wrote it, use that release. Otherwise restore the state from a backup, or run \`${formatStateDeleteCommand(urn)}\` and deploy the unchanged program.`,
     });
 }

@@ -8,11 +8,10 @@ import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { findOmitter } from "./no-value";
-import { normalizeValue } from "./normalize-args";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
 import { isLimitList, type WithDefaults } from "./schema";
 import { isDeferred, isObject } from "./type-guards";
-import { describeArgs, inspectArgs } from "./validate-args";
+import { describeArgs, inspectArgs, normalizeValue } from "./validate-args";
 
 /**
  * A list's item, a map's entry or a key of an IAM condition. Within a larger output, one without a value is undefined.

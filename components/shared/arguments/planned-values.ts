@@ -1,6 +1,7 @@
 /** Resolves a component's arguments part by part, so that one unknown or secret output does not hide the others. */
 import * as pulumi from "@pulumi/pulumi";
 import { UNKNOWN, type Planned } from "../../../provider/engine/resource";
+import { mapValues } from "../../../provider/shared/group-by";
 import { valueIfKnown } from "./plain-values";
 import { isDeferred, isObject } from "./type-guards";
 
@@ -45,5 +46,5 @@ export function hideDeferred(value: unknown): unknown {
     if (isDeferred(value)) return UNKNOWN;
     if (Array.isArray(value)) return value.map(hideDeferred);
     if (!isObject(value) || pulumi.Resource.isInstance(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, hideDeferred(part)]));
+    return mapValues(value, hideDeferred);
 }

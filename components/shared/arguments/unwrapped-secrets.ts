@@ -1,5 +1,6 @@
 /** Keeps track of the secret arguments that the plugin has passed to a component as plain values. */
 import * as pulumi from "@pulumi/pulumi";
+import { mapValues } from "../../../provider/shared/group-by";
 import { isDeferred } from "./type-guards";
 
 const secretsByResource = new WeakMap<pulumi.Resource, readonly string[]>();
@@ -26,9 +27,7 @@ export function quotesSecret(value: unknown, secrets: readonly string[]): boolea
 
 export function markSecretsInEntries(values: object, secrets: readonly string[]): pulumi.Inputs {
     if (secrets.length === 0) return values;
-    return Object.fromEntries(
-        Object.entries(values).map(([key, value]) => [key, markSecretsInValue(value, secrets)]),
-    );
+    return mapValues({ ...values }, (value) => markSecretsInValue(value, secrets));
 }
 
 /** Marks each string that contains a secret, instead of the whole value, so that a preview still shows the rest. */

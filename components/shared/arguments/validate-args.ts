@@ -2,8 +2,7 @@
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { ARGUMENTS } from "../../../generated/component-arguments";
-import type { ArgumentSpecs, ArgumentSpec, ValueSpec } from "./description";
-import { normalizeValue } from "./normalize-args";
+import type { ArgumentSpec, ArgumentSpecs, ValueSpec } from "./description";
 import { isDeferred, isObject } from "./type-guards";
 import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
@@ -176,4 +175,20 @@ function matchesVariant(value: Readonly<Record<string, unknown>>, variant: Varia
         const [actual, expected] = [value[name], variant[name]];
         return actual !== undefined && (expected === true || actual === expected || isDeferred(actual));
     });
+}
+
+export function normalizeValue(value: unknown, { of: properties, each: itemSpec }: ValueSpec): unknown {
+    if (Array.isArray(value) && itemSpec !== undefined)
+        return value.map((item) => normalizeValue(item, itemSpec));
+    if (!isObject(value) || (properties ?? itemSpec) === undefined) return value;
+    const entries = Object.entries(value).flatMap(([name, item]) => {
+        const spec =
+            properties !== undefined && Object.hasOwn(properties, name) ? properties[name] : itemSpec;
+        // An unknown name keeps its null, so that validation can report the name.
+        const isOmitted = item === undefined || (item === null && spec !== undefined);
+        return properties !== undefined && isOmitted
+            ? []
+            : [[name, normalizeValue(item, spec ?? {})] as const];
+    });
+    return Object.fromEntries(entries);
 }

@@ -1,7 +1,7 @@
 /** Fails an update while an interrupted one may have left an object that gives access (docs/adr/0108). */
 import type * as pulumi from "@pulumi/pulumi";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
-import { PACKAGE } from "../../../provider/engine/engine-names";
+import { PACKAGE, parseUrn } from "../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import type { PendingCreate } from "../../../provider/engine/stack-export";
 import { resolveUrn } from "../arguments/plain-values";
@@ -66,8 +66,11 @@ export class Leftovers {
     }
 }
 
-function countComponents(urn: string): number {
-    return urn.split(`${PACKAGE}:index:`).length - 1;
+/** Counts this package's components among a resource and its parents. */
+export function countComponents(urn: string): number {
+    return parseUrn(urn)
+        .types.split("$")
+        .filter((type) => type.startsWith(`${PACKAGE}:index:`)).length;
 }
 
 async function toHolder({ type, name, props }: pulumi.ResourceTransformationArgs): Promise<Holder> {

@@ -12,8 +12,6 @@ import {
     ATTEMPT_TYPE,
     identifyChild,
     mayGoWithoutState,
-    PACKAGE,
-    parseUrn,
     WITHOUT_STATE,
 } from "../../../provider/engine/engine-names";
 import {
@@ -28,7 +26,7 @@ import { announce } from "../../../provider/engine/classes/announce";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import { addDependencies } from "../chain";
 import { getRefusalState, type Guard } from "../guard";
-import { Leftovers } from "../leftovers/check";
+import { countComponents, Leftovers } from "../leftovers/check";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
 import type { DeployedChild } from "../state/find-deployment";
@@ -217,13 +215,6 @@ export class Progress {
 }
 
 const watched = new WeakSet<pulumi.Resource>();
-
-/** Counts this package's components among a resource and its parents. */
-function countComponents(urn: string): number {
-    return parseUrn(urn)
-        .types.split("$")
-        .filter((type) => type.startsWith(`${PACKAGE}:index:`)).length;
-}
 
 async function endPair(pair: Pair, deletions: readonly string[] | undefined): Promise<void> {
     const results = await Promise.all(pair.writes);

@@ -43,16 +43,18 @@ export interface Identity {
 export const RECORD_SUFFIX = "access";
 const ALIAS_REMEDY = `Give the component itself the option ${quoteArgument("aliases", `[{ ${spellArgument("name")}: "<its former name>" }]`)}, or deploy once without renaming or moving it.`;
 
-const storedIdentitySchema = z.object({
+const identitySchema = z.object({
     urn: z.string(),
     formerNames: z.array(z.string()),
     /** By `identifyChild`, as JSON. Releases up to 0.6.0 stored none, and a child that is declared late may be missing. */
     children: z.string().transform(tryParseJson).pipe(z.array(z.string())).catch([]),
 });
 
+const readStored = (outputs: Identity["outputs"]) => identitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
+
 /** Lists the names after which the component's children may still be called, if an update that renamed it failed. */
 function listFormerNames({ urn, outputs, aliasUrns }: Identity): readonly string[] {
-    const stored = storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
+    const stored = readStored(outputs);
     const storedNames = stored === undefined ? [] : [parseUrn(stored.urn).name, ...stored.formerNames];
     return [...storedNames, ...aliasUrns.map((alias) => parseUrn(alias).name)].filter(
         (name) => name !== parseUrn(urn).name,
@@ -63,19 +65,15 @@ function listFormerNames({ urn, outputs, aliasUrns }: Identity): readonly string
  * Lists the aliases that the engine may ignore. An update that fails for want of an alias leaves a second entry in the
  * state, without outputs. The engine prefers that entry even after the user has added the alias.
  */
-function listIgnoredAliases({
-    outputs: { [IDENTITY_OUTPUT]: stored, ...others },
-    aliasUrns,
-}: Identity): readonly string[] {
-    if (Object.keys(others).length === 0) return aliasUrns;
-    const { formerNames = [] } = storedIdentitySchema.safeParse(stored).data ?? {};
+function listIgnoredAliases({ outputs, aliasUrns }: Identity): readonly string[] {
+    if (Object.keys(outputs).every((key) => key === IDENTITY_OUTPUT)) return aliasUrns;
+    const { formerNames = [] } = readStored(outputs) ?? {};
     return aliasUrns.filter((alias) => formerNames.includes(parseUrn(alias).name));
 }
 
 /** Lists the URNs that the component has, or may have had when it was last deployed. */
 export function listOwnUrns({ urn, outputs, aliasUrns }: Identity): readonly string[] {
-    const stored = storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
-    return [urn, stored?.urn ?? urn, ...aliasUrns];
+    return [urn, readStored(outputs)?.urn ?? urn, ...aliasUrns];
 }
 
 export function hasFormerIdentity(identity: Identity): boolean {
@@ -178,13 +176,11 @@ function findChildren(
     below: ReadonlySet<string> | undefined,
 ): readonly DeployedChild[] | undefined {
     const { siblings, descendants } = findRelatives(resources, entry);
-    const readStored = ({ outputs }: DeployedResource) =>
-        storedIdentitySchema.safeParse(outputs[IDENTITY_OUTPUT]).data;
     const [own, others] = [[entry], siblings].map(
-        (list) => new Set(list.flatMap((each) => readStored(each)?.children ?? [])),
+        (list) => new Set(list.flatMap((each) => readStored(each.outputs)?.children ?? [])),
     );
     const rivals = siblings
-        .flatMap((sibling) => [sibling.name, ...(readStored(sibling)?.formerNames ?? [])])
+        .flatMap((sibling) => [sibling.name, ...(readStored(sibling.outputs)?.formerNames ?? [])])
         .filter((rival) => !names.includes(rival));
     const longestFirst = names.toSorted((a, b) => b.length - a.length);
     const found = descendants.flatMap(({ name, types: _types, ...child }) => {

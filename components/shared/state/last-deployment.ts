@@ -45,15 +45,9 @@ export function createDeploymentReader(
     guard: Guard,
     earlyState: Promise<StackState> | undefined,
 ): DeploymentReader {
-    const none = Promise.resolve([]);
-    const readNone = () => none;
+    const none = () => Promise.resolve([]);
     if (!canRunProviders())
-        return {
-            readChildren: readNone,
-            readResources: readNone,
-            readRenamed: readNone,
-            readProgress: readNone,
-        };
+        return { readChildren: none, readResources: none, readRenamed: none, readProgress: none };
     let state = earlyState;
     const getState = (): Promise<StackState> => (state ??= readStackState());
     let identity: Promise<Identity> | undefined;

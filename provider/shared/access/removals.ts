@@ -1,9 +1,17 @@
-/** Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0082). */
+/**
+ * Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0082),
+ * and computes the value that confirms both.
+ */
+import { canonicalJson, digestValue } from "../canonical-json";
+import { sortDistinct } from "../group-by";
 import { toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
 import type { Warning } from "./result";
 import { CONFIRMED_LOCKOUT, CONFIRMED_REMOVAL, LINE_WIDTH } from "./table";
 import { nameArgument } from "../text/naming";
+import type { GateChange } from "./compare";
+import { conditionsOverlap } from "./coverage";
+import { listValues, type Entry } from "./gate";
 
 export interface Removal {
     /**
@@ -63,4 +71,60 @@ function formatRemovals(removals: readonly Removal[], wanted: string): readonly 
     return removals
         .filter(({ kind = "adoption" }) => kind === wanted)
         .flatMap(({ from, items }) => [`  ${word} ${toShortLine(from)}:`, ...items.flatMap(formatItem)]);
+}
+
+const TOKEN_PREFIX = "from-";
+const PART_LENGTH = 8;
+
+/**
+ * Returns the value of `allowLockout` that confirms these losses. It has a part for each gate and adopted object,
+ * because a preview may know only some of those that its deployment knows.
+ * @param given a value whose parts are kept
+ */
+export function computeLockoutToken(
+    changes: readonly (GateChange | Removal)[],
+    secretRevision: number,
+    given = "",
+): string {
+    return (
+        TOKEN_PREFIX +
+        given.slice(TOKEN_PREFIX.length) +
+        changes.map((change) => digestLosses(change, secretRevision)).join("")
+    );
+}
+
+export function confirmsLosses(
+    token: string | undefined,
+    change: GateChange | Removal,
+    secretRevision: number,
+): boolean {
+    return token?.startsWith(TOKEN_PREFIX) === true && token.includes(digestLosses(change, secretRevision));
+}
+
+function digestLosses(change: GateChange | Removal, secretRevision: number): string {
+    if ("items" in change)
+        return digestValue([change.from, change.identity ?? change.items.toSorted()]).slice(0, PART_LENGTH);
+    const { gate, before, after, lost, narrowed } = change;
+    // A short digest of a secret address could be reversed by trying all addresses, so its position stands for it.
+    const listOwn = ({ conditions }: Entry): string[] => Object.values(conditions).flatMap(listValues);
+    // The parts of one entry can have the same position in two changes, but then not the same values.
+    const values = sortDistinct(before.filter(({ isSecret }) => isSecret).flatMap(listOwn));
+    const positions = new Map(values.map((value, index) => [value, index]));
+    const identify = (entry: Entry): string =>
+        canonicalJson(
+            entry.isSecret === true
+                ? [
+                      secretRevision,
+                      before.indexOf(entry),
+                      listOwn(entry)
+                          .map((value) => positions.get(value) ?? -1)
+                          .sort((a, b) => a - b),
+                  ]
+                : entry.conditions,
+        );
+    const remainders = after.filter(({ conditions }) =>
+        narrowed.some((entry) => conditionsOverlap(conditions, entry.conditions)),
+    );
+    const losses = [lost, narrowed, remainders].map((entries) => entries.map(identify).sort());
+    return digestValue([gate.id, losses]).slice(0, PART_LENGTH);
 }
