@@ -9,10 +9,10 @@ import { canRunProviders, hasRealEngine } from "../../../provider/engine/classes
 import { parseUrn } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { digestValues } from "../../../provider/shared/access/grant-values";
 import { mapValues } from "../../../provider/shared/group-by";
 import type { OtherDrift } from "../../shared/drift/drift";
 import type { Setting } from "../../shared/access/gains";
+import { digestValues } from "../../shared/access/grant-values";
 import { readList } from "../../shared/access/setting-values";
 import { readStoredAccess, type StoredAccess } from "../../shared/access/stored-access";
 import type { GrantOrder } from "../../shared/completion";

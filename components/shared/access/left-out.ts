@@ -3,12 +3,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { hasUnknown } from "../../../provider/engine/inputs";
-import {
-    ACCESS_PROPERTIES,
-    digestValues,
-    predatesChange,
-    type GrantChange,
-} from "../../../provider/shared/access/grant-values";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { ignoreIf, PortcullisError } from "../../../provider/shared/errors";
 import { tryParseJson } from "../../../provider/shared/json";
@@ -18,6 +12,7 @@ import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "../drift/grants";
+import { ACCESS_PROPERTIES, digestValues, predatesChange, type GrantChange } from "./grant-values";
 
 /** For each value that a grant has, the input that led to it. Both are digests. A transform makes the two differ. */
 const appliedSchema = z.string().transform(tryParseJson).pipe(z.record(z.string(), z.string())).catch({});

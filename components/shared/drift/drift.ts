@@ -1,10 +1,10 @@
 /** Finds the grants that are no longer as the last update left them, as a refresh shows them (docs/adr/0112). */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { ACCESS_PROPERTIES, digestValues } from "../../../provider/shared/access/grant-values";
 import { COMPARED_PROPERTIES } from "../../../provider/shared/access/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
+import { ACCESS_PROPERTIES, digestValues } from "../access/grant-values";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";

@@ -1,9 +1,9 @@
 /** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
+import { ACCESS_PROPERTIES } from "../../../../../components/shared/access/grant-values";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/exported-state";
 import { findHoldings } from "../../../../../provider/engine/stack-export";
-import { ACCESS_PROPERTIES } from "../../../../../provider/shared/access/grant-values";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 import { Run } from "../../../../../sdk/testing/run";
 import {

@@ -13,8 +13,8 @@ const names = listPropertyNames(readGeneratedSchema());
 const EXCEPTIONS = [
     // Lists of names, separated by spaces.
     "components/aws/federated-credentials/look-up.ts",
+    "components/shared/access/grant-values.ts",
     "components/shared/arguments/no-value.ts",
-    "provider/shared/access/grant-values.ts",
     "provider/shared/access/record.ts",
     // Settings, which have one name in every language.
     "provider/outscale/api/unreachable.ts",

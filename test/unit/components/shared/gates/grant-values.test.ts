@@ -1,7 +1,7 @@
 /** Which values of a grant count as the planned ones, and which show that it is as it was before a change. */
 import { expect, test } from "@jest/globals";
+import { digestValues, predatesChange } from "../../../../../components/shared/access/grant-values";
 import { markPolicy } from "../../../../../components/vault/ownership/decision";
-import { digestValues, predatesChange } from "../../../../../provider/shared/access/grant-values";
 import { toRole } from "../../../../support/shared/access";
 
 const trust = (sub: string | string[], ...more: object[]) =>

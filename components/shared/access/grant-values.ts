@@ -1,9 +1,9 @@
 /** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
 import { createHash } from "node:crypto";
-import { canonicalJson } from "../canonical-json";
-import { normalizeLists } from "../iam-policy";
-import { tryParseJson } from "../json";
-import type { Entry } from "./gate";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { normalizeLists } from "../../../provider/shared/iam-policy";
+import { tryParseJson } from "../../../provider/shared/json";
+import type { Entry } from "../../../provider/shared/access/gate";
 
 /** The properties that decide who gets in, at AWS and in Vault. */
 export const ACCESS_PROPERTIES =
