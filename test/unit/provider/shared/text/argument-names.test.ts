@@ -15,6 +15,8 @@ const EXCEPTIONS = [
     "components/aws/federated-credentials/look-up.ts",
     "components/shared/access/grant-values.ts",
     "components/shared/arguments/no-value.ts",
+    "components/shared/drift/drift.ts",
+    "components/shared/drift/writes.ts",
     "provider/shared/access/record.ts",
     // Settings, which have one name in every language.
     "provider/outscale/api/unreachable.ts",
