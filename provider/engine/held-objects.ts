@@ -45,7 +45,7 @@ function listRetainCommands(urns: readonly string[]): readonly string[] {
 }
 
 function formatCommands(commands: readonly string[]): string {
-    return `This changes only the stack's state:\n  ${commands.join("\n  ")}\nThen run \`pulumi up\` again.`;
+    return `This changes only the stack's state:\n  ${commands.join("\n  ")}\nThen run \`pulumi up --refresh\`.`;
 }
 
 function listNames(urns: readonly string[]): string {

@@ -102,10 +102,11 @@ describe("lock-outs of FederatedCredentials", function () {
         const other = await open(() => current());
         await other.up({ outputs: false });
         current = program;
-        await other.refresh({ runProgram: true });
         await other.up({ target: ["**::sso-admin"], outputs: false });
+        await other.refresh({ runProgram: true });
         assert.match(JSON.stringify(await other.exportState()), /^(?!.*::sso-viewer").*::sso-reader"/);
-        assert.deepEqual(changesOf(await other.up({ outputs: false })), { create: 3, update: 1, delete: 1 });
+        const update = await other.up({ outputs: false, refresh: true });
+        assert.deepEqual(changesOf(update), { create: 3, update: 1, delete: 1 });
     });
 
     it("does not count a key that only a targeted update added", async () => {
@@ -135,7 +136,7 @@ describe("lock-outs of FederatedCredentials", function () {
 
     it("shows a new key, and deploys it from a saved plan", async () => {
         const plan = join(directory, "plan.json");
-        const both = { ...run({ saml: { metadata: newKey, formerMetadata: oldKey } }), plan };
+        const both = { ...run({ saml: { metadata: newKey, formerMetadata: oldKey } }), plan, refresh: true };
         const preview = await stack.preview(both);
         assert.match(messagesOf(preview), /\+ role admin, role reader/);
         await stack.up(both);

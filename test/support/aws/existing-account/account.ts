@@ -97,8 +97,8 @@ export class AccountStack {
         return { text: preview.text, warnings: [...preview.warnings, ...update.warnings] };
     }
 
-    async upWithoutPreview(program: Program): Promise<Said> {
-        return toSaid(await this.run("up", program));
+    async upWithoutPreview(program: Program, refresh = false): Promise<Said> {
+        return toSaid(await this.run("up", program, refresh));
     }
 
     /** Returns the preview's refusal. An update that skips the preview must be refused too, and leave IAM as it is. */
@@ -148,13 +148,15 @@ export class AccountStack {
         return stdout;
     }
 
-    private run(operation: "preview" | "up", declared: Program) {
+    private run(operation: "preview" | "up", declared: Program, refresh = false) {
         const program = () => {
             if (typeof declared === "function") declared();
             else new FederatedCredentials("github", declared);
             return Promise.resolve();
         };
-        return withEnvironment(this.isolation, () => this.engine[operation]({ program, diff: true }));
+        return withEnvironment(this.isolation, () =>
+            this.engine[operation]({ program, diff: true, refresh }),
+        );
     }
 }
 

@@ -41,7 +41,7 @@ export async function followBackOut(
 
     const withoutRole = { ...adopting, roles: { audit } };
     await runPrintedCommands(stack, await stack.expectRefusal(withoutRole));
-    assert.deepEqual(await stack.upWithoutPreview(withoutRole), { text: "", warnings: [] });
+    assert.deepEqual(await stack.upWithoutPreview(withoutRole, true), { text: "", warnings: [] });
     assert.deepEqual(await readIam(aws), objects);
 
     await stack.upWithoutPreview({ ...withoutRole, oidc: readArgs("adopt").oidc });

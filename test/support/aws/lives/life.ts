@@ -190,8 +190,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 const PolicyDocument = JSON.stringify({ Version: "2012-10-17", Statement });
                 await callIam(aws, "UpdateAssumeRolePolicy", { RoleName, PolicyDocument });
                 const { stdout } = await stack.preview({ refresh: true });
-                assert.match(stdout, /overwrite assumeRolePolicy of backup-restore-role/);
-                assert.match(stdout, /the missing backup-restore-policy/);
+                assert.match(stdout, /overwrite\s+assumeRolePolicy\s+of\s+backup-restore-role/);
+                assert.match(stdout, /the\s+missing\s+backup-restore-policy/);
                 await stack.up({ refresh: true, outputs: false });
             });
         }
