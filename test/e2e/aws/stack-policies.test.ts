@@ -64,7 +64,7 @@ describe("a managed policy that the stack declares", function () {
         assert.doesNotMatch((await stack.preview({ expectNoChanges: true })).stdout, /Who gets in/);
         assert.match((await stack.preview({ program: declare("Allow", "kms:Decrypt") })).stdout, GAIN);
         assert.match((await failureOf(stack.up({ program: declare("Deny", "*") }))).message, WRITTEN);
-        assert.doesNotMatch((await stack.up()).stdout, /Who gets in/);
+        assert.match((await stack.up()).stdout, /role ci: no longer limited by a denial/);
         assert.match((await stack.up({ program: declare("Allow", "s3:GetObject", "main") })).stdout, MOVE);
     });
 

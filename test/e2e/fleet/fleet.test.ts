@@ -152,7 +152,7 @@ describe("fleets on the real engine", function () {
                 .get("p1")
                 ?.calls.slice(calls)
                 .map(({ name }) => name),
-            ["ReadAccounts"],
+            ["ReadAccounts", "ReadApiAccessRules"],
         );
     });
 

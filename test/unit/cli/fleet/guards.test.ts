@@ -110,7 +110,7 @@ test("starts no account if the secret of another is missing", async () => {
 });
 
 test.each([
-    ["up", ["up a"]],
+    ["up", ["preview a"]],
     ["preview", ["preview a", "preview b"]],
 ] as const)("%s fails for a refusal without a retry, and runs %j", async (operation, expected) => {
     duringOperation = () => {
@@ -124,9 +124,9 @@ test.each([
 });
 
 test.each([
-    ["stop", '"outcome":"succeeded"'],
-    ["interrupt", "The run was interrupted."],
-])("starts no more accounts after the message %s", async (message, outcome) => {
+    ["stop", '"outcome":"succeeded"', ["preview a", "up a"]],
+    ["interrupt", "The run was interrupted.", ["preview a"]],
+])("starts no more accounts after the message %s", async (message, outcome, expected) => {
     duringOperation = () => {
         sendToWorker(message);
     };
@@ -134,7 +134,7 @@ test.each([
         exitCode: 1,
         printed: expect.stringContaining(outcome),
     });
-    expect(operations).toEqual(["up a"]);
+    expect(operations).toEqual(expected);
 });
 
 test("does not start an update that is interrupted while its configuration is written", async () => {
@@ -147,7 +147,7 @@ test("does not start an update that is interrupted while its configuration is wr
 });
 
 test.each([
-    ["up", 0, 2],
+    ["up", 0, 4],
     ["refresh", 1, 0],
     ["destroy", 1, 0],
 ] as const)("%s of missing stacks exits with %i, and runs %i", async (operation, exitCode, count) => {
