@@ -132,8 +132,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         if (found.children !== decision.before.children) return decide();
         return mayDiffer === decision.before.mayDiffer ? undefined : (ofStored ??= decide());
     };
-    writes.beforeUpdate = async () => {
-        if (pulumi.runtime.isDryRun()) return;
+    const reviewBeforeWrite = async (): Promise<void> => {
         // It does not wait for the rights, which may depend on the grant.
         await decideRefreshed(true).catch(async (error: unknown) => {
             // A failed hook ends the run before a guard could report anything, so its own error has the message.
@@ -162,7 +161,11 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             isIdle && before.drift.length > 0 && !isStored,
         );
     };
-    const passed = decided.then(({ isConfirmed }) => ({ isConfirmed, rightsPassed: result }));
+    const passed = decided.then(({ isConfirmed }) => {
+        // Not earlier: the verdict may itself wait for the write of an identity provider (docs/adr/0078).
+        if (!pulumi.runtime.isDryRun()) writes.beforeUpdate = reviewBeforeWrite;
+        return { isConfirmed, rightsPassed: result };
+    });
     const lastApplied = lastOutputs.then(({ appliedInputs }) => appliedInputs);
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
     for (const promise of [passed, result, lastApplied]) promise.catch(() => undefined);
