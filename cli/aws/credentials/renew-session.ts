@@ -20,10 +20,12 @@ const WAIT_NOTICE_AFTER_MS = 2_000;
 /** How often to check that the calling tool is still running. */
 const PARENT_POLL_MS = 1_000;
 
+/** With `isForced`, gets a new session even if the cached one is good. If that fails, the cached one is kept. */
 export async function renewSession(
     args: ParsedArgs,
     request: ParsedRequest,
     cacheMode: CacheMode,
+    { isForced = false } = {},
 ): Promise<Credentials> {
     const store = new SessionStore(createSessionFolder(), cacheMode);
     const sessionKey = toSessionKey(request);
@@ -40,6 +42,7 @@ export async function renewSession(
     const callerExited = watchCallerExit();
     return getSession({
         started: new Date(performance.timeOrigin),
+        isForced,
         now: () => new Date(),
         sleep: withWaitNotice((milliseconds) => pause(milliseconds, callerExited)),
         cache: { ...cache, save: (credentials) => cache.save(credentials).catch(warnNotSaved) },
@@ -51,7 +54,7 @@ export async function renewSession(
                 const cached = await cache.read();
                 // If the cached credentials still work, limit the wait for another process's sign-in, and fall back on
                 // them.
-                const hasFallback = cached !== undefined && isUsable(cached, new Date());
+                const hasFallback = !isForced && cached !== undefined && isUsable(cached, new Date());
                 const waitLimitMs = hasFallback ? FALLBACK_AFTER_MS : Infinity;
                 const options = { args, request, store, signal, waitLimitMs };
                 return signInForCredentials(options).catch((error: unknown) => {

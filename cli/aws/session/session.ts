@@ -8,6 +8,8 @@ import { SignInFailed, type FailureReason } from "../sign-in/failure";
 export interface SessionDeps {
     /** The start time of this process. */
     readonly started: Date;
+    /** Whether to replace a session that is still good, and report a failure to do so. */
+    readonly isForced?: boolean;
     readonly now: () => Date;
     readonly sleep: (milliseconds: number) => Promise<void>;
     readonly cache: Cache;
@@ -31,6 +33,7 @@ const TRANSIENT_REASONS: readonly FailureReason[] = ["unreachable", "noTerminal"
 
 /** Returns fresh credentials, or the old ones if renewal fails temporarily. @throws SignInFailed */
 export async function getSession(deps: SessionDeps): Promise<Credentials> {
+    if (deps.isForced === true) return renewOrWait(deps);
     try {
         return await renewOrWait(deps);
     } catch (error) {
@@ -45,7 +48,7 @@ async function renewOrWait(deps: SessionDeps): Promise<Credentials> {
     const { started, now, sleep, cache, failures, tryLock } = deps;
     return pollWithLock({ tryLock, sleep, pausesMs: PAUSES_MS }, async (hasLock) => {
         // Read even with the lock: the previous holder may have just renewed the session.
-        const cached = await cache.read();
+        const cached = deps.isForced === true ? undefined : await cache.read();
         if (cached !== undefined && isFresh(cached, now())) return cached;
         // If another process's sign-in just failed, share its error: repeating a wrong password could lock the account.
         const failure = failures.readSince(started);
