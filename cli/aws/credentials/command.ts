@@ -44,7 +44,7 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
             "client-id": "client ID, required with oidc",
             "client-secret-file": "file with the client's secret, or Google's JSON file for the client",
             "client-secret-env": "name of an environment variable with the client's secret",
-            flow: "how to sign in; default: browser",
+            flow: "how to sign in; default: browser, or device if none opens",
             port: "local port that the browser returns to",
             scopes: "scopes, separated by commas",
             "session-name": "name of the session in AWS's logs (default: the user)",

@@ -22,7 +22,7 @@ interface StoredItem {
 }
 
 /** Matches `<request hash>.<extension>`; `.json` is a cached session. A `.draft` is an interrupted write. */
-const STORED_FILE = /^([0-9a-f]{32})\.(json|sign-in|password-note)(\.draft)?$/;
+const STORED_FILE = /^([0-9a-f]{32})\.(json|sign-in|password-note|renewal|cancelled)(\.draft)?$/;
 
 /** `for` is the request as JSON. `place` is "keyring" for a legacy session. `username` is a password's owner. */
 const fileSchema = z.object({

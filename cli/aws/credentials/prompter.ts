@@ -28,7 +28,11 @@ export function createPrompter(options: PromptOptions): Prompter {
             if (kind === "notice") return showNotice(methods, question.text);
             for (const method of methods) {
                 const result = await askWithMethod(method, question);
-                if (result !== undefined) return requireAnswer(result.answer, question);
+                if (result === undefined) continue;
+                // An empty answer would count as a wrong password. For a choice, it selects the default.
+                if (result.answer !== undefined && (result.answer !== "" || kind === "choice"))
+                    return result.answer;
+                throw new PromptCancelled(QUESTION_NAMES[kind], method.kind === "program");
             }
             // Nobody could be asked. An empty answer selects the default choice.
             if (kind === "choice") return "";
@@ -83,12 +87,6 @@ async function askWithMethod(method: PromptMethod, question: Question): Promise<
         (answer) => ({ answer }),
         () => undefined,
     );
-}
-
-/** Refuses an empty answer, which would count as a wrong password. For a choice, empty selects the default. */
-function requireAnswer(answer: string | undefined, { kind }: Question): string {
-    if (answer !== undefined && (answer !== "" || kind === "choice")) return answer;
-    throw new PromptCancelled(QUESTION_NAMES[kind]);
 }
 
 function runAskpass(path: string, question: string): Promise<string | undefined> {

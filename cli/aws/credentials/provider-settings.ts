@@ -33,7 +33,7 @@ function parseProviderSettings({ flags }: ParsedArgs, kind: ProviderKind, url: s
         case "oidc": {
             const clientId = flags["client-id"];
             if (clientId === undefined) throw usageError("--provider oidc requires --client-id.");
-            const flow = parseChoice("flow", flags.flow, ["browser", "device"]) ?? "browser";
+            const flow = parseChoice("flow", flags.flow, ["browser", "device"]);
             const port = flags.port === undefined ? undefined : parsePort(flags.port);
             const scopes = flags.scopes?.split(",");
             const secretSource = { file: flags["client-secret-file"], variable: flags["client-secret-env"] };

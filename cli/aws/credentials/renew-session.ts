@@ -1,22 +1,22 @@
 /** Renews an expiring or missing AWS session: signs in, or waits for another process that is signing in. */
 import { join } from "node:path";
 import { createSessionCache, createSessionFolder } from "../session/cache";
-import { isUsable, type Credentials } from "../session/credentials";
-import { toSignInFailure, openFailureRecord } from "../session/failure-record";
+import type { Credentials } from "../session/credentials";
+import { toSignInFailure, openFailureRecord, openTimeRecord } from "../session/failure-record";
 import { tryLock } from "../session/lock";
 import { toSessionKey } from "../session/request";
-import { FALLBACK_AFTER_MS, getSession, SIGN_IN_LIMIT_MS } from "../session/session";
+import { getSession, SIGN_IN_LIMIT_MS } from "../session/session";
 import { SessionStore, type CacheMode } from "../session/store";
 import { SignInFailed } from "../sign-in/failure";
-import { pause } from "../sign-in/pause";
 import { raceWithAbort } from "../../../provider/shared/abortable";
 import { errorCode } from "../../../provider/shared/error-code";
 import type { ParsedArgs, ParsedRequest } from "./flags";
-import { isTerminal, printSync } from "./output";
+import { printSync } from "./output";
+import { createLockPause } from "./wait-notice";
 import { isAlive } from "../../../provider/shared/files/lock";
 
-/** How long to wait silently for another process. */
-const WAIT_NOTICE_AFTER_MS = 2_000;
+/** The time limit of a renewal while the old credentials still work. */
+const EARLY_LIMIT_MS = 5_000;
 /** How often to check that the calling tool is still running. */
 const PARENT_POLL_MS = 1_000;
 
@@ -44,50 +44,38 @@ export async function renewSession(
         started: new Date(performance.timeOrigin),
         isForced,
         now: () => new Date(),
-        sleep: withWaitNotice((milliseconds) => pause(milliseconds, callerExited)),
-        cache: { ...cache, save: (credentials) => cache.save(credentials).catch(warnNotSaved) },
+        sleep: createLockPause(callerExited),
+        cache,
         failures: openFailureRecord(join(store.folder, `${sessionKey.name}.failure`)),
+        earlyRenewals: openTimeRecord(join(store.folder, `${sessionKey.name}.renewal`)),
         tryLock: () => tryLock(lockFile),
-        signIn: () =>
-            withSignInTimeout(callerExited, async (signal) => {
-                const { signInForCredentials } = await import("./sign-in.js");
-                const cached = await cache.read();
-                // If the cached credentials still work, limit the wait for another process's sign-in, and fall back on
-                // them.
-                const hasFallback = !isForced && cached !== undefined && isUsable(cached, new Date());
-                const waitLimitMs = hasFallback ? FALLBACK_AFTER_MS : Infinity;
-                const options = { args, request, store, signal, waitLimitMs };
-                return signInForCredentials(options).catch((error: unknown) => {
-                    throw toSignInFailure(error) ?? error;
-                });
-            }),
+        renew: async (isEarly) => {
+            const { signInForCredentials } = await import("./sign-in.js");
+            const occasion = isForced ? "command" : isEarly ? "early" : "expiry";
+            const renew = async (signal: AbortSignal) => {
+                const credentials = await signInForCredentials({ args, request, store, signal, occasion });
+                await cache.save(credentials).catch(warnNotSaved);
+                return credentials;
+            };
+            const limitMs = isEarly ? EARLY_LIMIT_MS : SIGN_IN_LIMIT_MS;
+            return withSignInTimeout(callerExited, renew, limitMs).catch((error: unknown) => {
+                throw toSignInFailure(error) ?? error;
+            });
+        },
     });
-}
-
-/** Wraps `sleep` to print one notice on the terminal once the wait gets long. */
-function withWaitNotice(sleep: (milliseconds: number) => Promise<void>): typeof sleep {
-    let waitedMs = 0;
-    return async (milliseconds) => {
-        const previousMs = waitedMs;
-        waitedMs += milliseconds;
-        if (previousMs < WAIT_NOTICE_AFTER_MS && waitedMs >= WAIT_NOTICE_AFTER_MS && (await isTerminal(2))) {
-            const { printNotice } = await import("./sign-in.js");
-            printNotice("portcullis: Another process is signing in. Waiting for it.\n");
-        }
-        await sleep(milliseconds);
-    };
 }
 
 /** Runs `work`, and rejects at the sign-in time limit or when the caller exits, even if `work` ignores its signal. */
 export async function withSignInTimeout<Result>(
     callerExited: AbortSignal,
     work: (signal: AbortSignal) => Promise<Result>,
+    limitMs = SIGN_IN_LIMIT_MS,
 ): Promise<Result> {
     const timeout = new AbortController();
     const timer = setTimeout(() => {
         const problem = "The sign-in was not finished within ten minutes.";
         timeout.abort(new SignInFailed("noTerminal", problem, "Run this again."));
-    }, SIGN_IN_LIMIT_MS);
+    }, limitMs);
     const signal = AbortSignal.any([timeout.signal, callerExited]);
     return raceWithAbort(signal, work(signal)).finally(() => {
         clearTimeout(timer);

@@ -4,35 +4,34 @@
  * because retrying a wrong password in each process would lock the account (ADR 35).
  */
 import { join } from "node:path";
-import { toSignInFailure, openFailureRecord } from "../session/failure-record";
+import { toSignInFailure, openFailureRecord, openTimeRecord } from "../session/failure-record";
 import { pollWithLock, tryLock } from "../session/lock";
 import { toSessionKey } from "../session/request";
 import { SignInFile } from "../session/saved-sign-in";
 import type { SessionStore } from "../session/store";
-import { SignInFailed } from "../sign-in/failure";
+import { PromptCancelled, SignInFailed, signInExpiredError } from "../sign-in/failure";
 import type { IdentityProvider, Prompter, IdentityProof } from "../sign-in/identity-provider";
-import { pause } from "../sign-in/pause";
 import { errorCode } from "../../../provider/shared/error-code";
 import type { ParsedRequest } from "./flags";
 import { printSync } from "./output";
+import { createLockPause } from "./wait-notice";
 
 const PAUSES_MS = { first: 50, longest: 500 };
 /** A session saved this recently is assumed to be valid, and is tried without waiting for the lock. */
 const RECENT_SESSION_MS = 60_000;
+/** How long a cancelled dialog stays away. AWS tools call again for each request that fails. */
+const CANCEL_MS = 30_000;
 
-/** A prompter that always fails, for attempts that must not involve the user. */
-const NON_INTERACTIVE: Prompter = {
-    ask: () => Promise.reject(signInExpiredError()),
-    show: () => {
-        throw signInExpiredError();
-    },
-};
+/** The prompter of attempts that must not involve the user. */
+const SILENT: Prompter = { ask: () => Promise.reject(signInExpiredError()), show: () => false };
+
+/** Why a sign-in is wanted: a session ends soon, a tool has no session, or the user has asked for it. */
+export type Occasion = "early" | "expiry" | "command";
 
 interface SharedSignInOptions {
     readonly store: SessionStore;
     readonly identity: ParsedRequest["provider"];
-    /** How long to wait for another process's sign-in, counted from the start of this process. */
-    readonly waitLimitMs: number;
+    readonly occasion: Occasion;
 }
 
 /** Returns the path prefix of the lock and failure files. Like a password, they belong to one user at one host. */
@@ -43,7 +42,7 @@ export function accountPathPrefix(folder: string, { url, user }: ParsedRequest["
 /** Returns a SAML response or ID token. If AWS rejected the last result, set `isRejected` to get a new one. */
 export async function signInOnce(
     provider: IdentityProvider,
-    { store, identity, waitLimitMs }: SharedSignInOptions,
+    { store, identity, occasion }: SharedSignInOptions,
     prompter: Prompter,
     signal: AbortSignal,
     isRejected = false,
@@ -54,14 +53,20 @@ export async function signInOnce(
     const accountPrefix = accountPathPrefix(store.folder, identity);
     const wrongPasswords = openFailureRecord(`${accountPrefix}.failure`);
     const otherFailures = openFailureRecord(join(store.folder, `${key.name}.sign-in-failure`));
+    const cancellations = openTimeRecord(`${accountPrefix}.cancelled`);
 
     const signInWithLock = async (): Promise<IdentityProof> => {
         const saved = await signInFile.read();
         const save = (state: string) => signInFile.write(state, saved).catch(warnNotSaved);
+        const session = { state: saved?.state, save, isReadOnly: false, isRejected };
+        const signInSilently = () => provider.signIn(SILENT, signal, { ...session, isSilent: true });
+        if (occasion === "early") return signInSilently();
+        if (occasion === "expiry" && cancellations.isWithin(CANCEL_MS, new Date()))
+            return signInSilently().catch(() => Promise.reject(justCancelledError()));
         try {
-            const session = { state: saved?.state, save, isReadOnly: false, isRejected };
             return await provider.signIn(prompter, signal, session);
         } catch (error) {
+            if (error instanceof PromptCancelled && error.isDialog) cancellations.write(new Date());
             const failure = toSignInFailure(error);
             if (failure !== undefined && failure.reason !== "settings") {
                 const record = failure.reason === "wrongPassword" ? wrongPasswords : otherFailures;
@@ -74,25 +79,22 @@ export async function signInOnce(
     const reuseWithoutLock = async (): Promise<IdentityProof | undefined> => {
         const state = (await signInFile.read())?.state;
         if (state === undefined) return undefined;
-        const session = { state, save: () => Promise.resolve(), isReadOnly: true, isRejected };
-        return provider.signIn(NON_INTERACTIVE, signal, session).catch(() => undefined);
+        const session = { state, save: () => Promise.resolve(), isReadOnly: true, isSilent: true };
+        return provider.signIn(SILENT, signal, session).catch(() => undefined);
     };
 
     let hasTriedReuse = false;
-    const sleep = (milliseconds: number) => pause(milliseconds, signal);
+    // If standard error is a terminal, it already shows the progress.
+    const sleep = createLockPause(signal, occasion === "early" || process.stderr.isTTY);
     const polling = { tryLock: () => tryLock(`${accountPrefix}.lock`), sleep, pausesMs: PAUSES_MS };
     return pollWithLock(polling, async (hasLock) => {
         const failure = wrongPasswords.readSince(processStart) ?? otherFailures.readSince(processStart);
         if (failure !== undefined) throw failure;
         if (hasLock) return signInWithLock();
-        if (!hasTriedReuse && !isRejected && Date.now() - signInFile.savedAt() < RECENT_SESSION_MS) {
-            hasTriedReuse = true;
-            const proof = await reuseWithoutLock();
-            if (proof !== undefined) return proof;
-        }
-        if (Date.now() - processStart.getTime() <= waitLimitMs) return undefined;
-        const remedy = "Finish that sign-in, and run this again.";
-        throw new SignInFailed("busy", "Another process is signing in.", remedy);
+        if (hasTriedReuse || isRejected || Date.now() - signInFile.savedAt() >= RECENT_SESSION_MS)
+            return undefined;
+        hasTriedReuse = true;
+        return reuseWithoutLock();
     });
 }
 
@@ -112,8 +114,12 @@ export async function encryptSavedSignIn(
     }
 }
 
-function signInExpiredError(): SignInFailed {
-    return new SignInFailed("noTerminal", "The saved sign-in has expired.", "Run this again.");
+function justCancelledError(): SignInFailed {
+    return new SignInFailed(
+        "noTerminal",
+        "The sign-in was cancelled.",
+        "To be asked again, wait half a minute.",
+    );
 }
 
 function warnNotSaved(error: unknown): void {

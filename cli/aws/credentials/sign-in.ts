@@ -11,7 +11,7 @@ import type { ParsedArgs, ParsedRequest } from "./flags";
 import { resolveNetwork } from "./network";
 import { refuseIgnoredOptions } from "./ignored-options";
 import { setUpSignIn } from "./provider-settings";
-import { accountPathPrefix, signInOnce } from "./shared-sign-in";
+import { accountPathPrefix, signInOnce, type Occasion } from "./shared-sign-in";
 import { withStoredPassword } from "./stored-password";
 
 export { encryptSavedSignIn } from "./shared-sign-in";
@@ -21,8 +21,7 @@ export interface SignInOptions {
     readonly request: ParsedRequest;
     readonly store: SessionStore;
     readonly signal: AbortSignal;
-    /** How long to wait for another process's sign-in. Finite only if the cache holds a session that is still valid. */
-    readonly waitLimitMs?: number;
+    readonly occasion?: Occasion;
 }
 
 export function signInForCredentials(options: SignInOptions): Promise<Credentials> {
@@ -34,12 +33,12 @@ export function signInForRoles(options: SignInOptions): Promise<ReturnType<typeo
 }
 
 /** Writes to standard error, unless a prompt is using the terminal. */
-export function printNotice(text: string): void {
+function printNotice(text: string): void {
     if (!isTerminalInUse()) process.stderr.write(text);
 }
 
 async function withSignInContext<Result>(
-    { args, request, store, signal, waitLimitMs = Infinity }: SignInOptions,
+    { args, request, store, signal, occasion = "command" }: SignInOptions,
     work: (context: SignInContext) => Promise<Result>,
 ): Promise<Result> {
     const identity = request.provider;
@@ -64,7 +63,7 @@ async function withSignInContext<Result>(
             // The proof is a SAML response or ID token. If AWS rejected the last proof, a new one is fetched.
             const getProof = (isRejected: boolean) =>
                 withTerminal(() =>
-                    signInOnce(provider, { store, identity, waitLimitMs }, prompter, signal, isRejected),
+                    signInOnce(provider, { store, identity, occasion }, prompter, signal, isRejected),
                 );
             return work({ getProof, request, network, signal, prompter });
         },

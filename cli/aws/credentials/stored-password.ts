@@ -44,6 +44,8 @@ export function withStoredPassword(
     const noteFile = join(store.folder, `${providerKey.name}.password-note`);
     return {
         signIn: async (prompter, signal, session) => {
+            // A password could be wrong, or make the provider send a push notification or a text message.
+            if (session?.isSilent === true) return provider.signIn(prompter, signal, session);
             const note = passwordNoteSchema.safeParse(tryParseJson(readPrivateFile(noteFile) ?? "")).data;
             const knownUsername = identity.user ?? note?.username;
             // `username` and `password` are what the user typed. `usedAccount` is set if a stored password was sent.

@@ -1,7 +1,7 @@
 /** Caches a role's latest AWS session in a file, which is encrypted if a keyring is available to hold the key. */
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { isUsable, type Credentials } from "./credentials";
+import type { Credentials } from "./credentials";
 import { parseCacheEntry, serializeCacheEntry, type CacheEntry } from "./cache-entry";
 import { lacksFileModes, createPrivateFolder, readPrivateFile, writePrivateFile } from "./private-file";
 import type { SessionKey } from "./request";
@@ -73,7 +73,7 @@ export function createSessionCache(store: SessionStore, key: SessionKey): Sessio
             const entry = parse(readPrivateFile(file));
             if (entry?.place === "here") return store.mode === "keyring" ? undefined : entry.credentials;
             // Keyring calls are slow, so skip them for an expired session.
-            if (entry === undefined || !isUsable(entry, new Date())) return undefined;
+            if (entry === undefined || entry.expiration <= new Date()) return undefined;
             const decrypted = parse(await readProtectedText(entry));
             return decrypted?.place === "here" ? decrypted.credentials : undefined;
         },

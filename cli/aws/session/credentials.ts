@@ -21,7 +21,7 @@ export function isFresh({ expiration }: Pick<Credentials, "expiration">, now: Da
     return expiration.getTime() - now.getTime() > RENEWAL_MS;
 }
 
-/** Checks whether the credentials last long enough for one more request. If so, they are used when renewal fails. */
+/** Checks whether the credentials last long enough for one more request. If so, the user is not asked yet. */
 export function isUsable({ expiration }: Pick<Credentials, "expiration">, now: Date): boolean {
     return expiration.getTime() - now.getTime() > MIN_REMAINING_MS;
 }

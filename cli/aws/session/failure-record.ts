@@ -30,6 +30,23 @@ export function openFailureRecord(file: string): FailureRecord {
     };
 }
 
+/** The last time at which something happened that must not be repeated soon. */
+export interface TimeRecord {
+    readonly isWithin: (milliseconds: number, now: Date) => boolean;
+    readonly write: (now: Date) => void;
+}
+
+export function openTimeRecord(file: string): TimeRecord {
+    return {
+        // The clock may have been set back since.
+        isWithin: (milliseconds, now) =>
+            Math.abs(now.getTime() - Date.parse(readPrivateFile(file) ?? "")) < milliseconds,
+        write: (now) => {
+            writePrivateFile(file, now.toISOString());
+        },
+    };
+}
+
 export function serializeFailure({ reason, problem, remedy }: SignInFailed, now: Date): string {
     return JSON.stringify({ at: now.toISOString(), reason, problem, remedy });
 }

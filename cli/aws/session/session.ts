@@ -1,9 +1,9 @@
 /** Renews an AWS session once for all concurrent processes: the lock holder signs in, and the others wait. */
 import type { Cache } from "./cache";
 import { isFresh, isUsable, type Credentials } from "./credentials";
-import type { FailureRecord } from "./failure-record";
+import type { FailureRecord, TimeRecord } from "./failure-record";
 import { pollWithLock, type Lock } from "./lock";
-import { SignInFailed, type FailureReason } from "../sign-in/failure";
+import { SignInFailed } from "../sign-in/failure";
 
 export interface SessionDeps {
     /** The start time of this process. */
@@ -12,35 +12,46 @@ export interface SessionDeps {
     readonly isForced?: boolean;
     readonly now: () => Date;
     readonly sleep: (milliseconds: number) => Promise<void>;
-    readonly cache: Cache;
+    readonly cache: Pick<Cache, "read">;
     readonly failures: FailureRecord;
+    /** When an early renewal was last tried. */
+    readonly earlyRenewals: TimeRecord;
     readonly tryLock: () => Lock | undefined;
-    /** Signs in and assumes the role. */
-    readonly signIn: () => Promise<Credentials>;
+    /** Signs in, assumes the role, and caches the session. An early renewal is brief, and never involves the user. */
+    readonly renew: (isEarly: boolean) => Promise<Credentials>;
 }
 
 /** The time limit of a sign-in. After this long, the identity provider's form has probably expired. */
 export const SIGN_IN_LIMIT_MS = 10 * 60_000;
 /** Only a suspended process holds the lock for longer than the sign-in limit. */
 const WAIT_LIMIT_MS = SIGN_IN_LIMIT_MS + 60_000;
-/** How long a process waits before it uses the old session. The AWS Go SDK kills the process after a minute. */
-export const FALLBACK_AFTER_MS = 47_000;
+/** The time between early renewals. In a session's last 15 minutes, botocore calls again for every request. */
+const EARLY_INTERVAL_MS = 5 * 60_000;
 /** The polling interval grows, so that many waiting processes leave enough CPU for the one that signs in. */
 const PAUSES_MS = { first: 100, longest: 1_000 };
 
-/** Failures that are not reported as long as the old session still works. */
-const TRANSIENT_REASONS: readonly FailureReason[] = ["unreachable", "noTerminal", "busy"];
-
-/** Returns fresh credentials, or the old ones if renewal fails temporarily. @throws SignInFailed */
+/** Returns new credentials, or the old ones as long as they work. @throws SignInFailed */
 export async function getSession(deps: SessionDeps): Promise<Credentials> {
-    if (deps.isForced === true) return renewOrWait(deps);
+    const cached = deps.isForced === true ? undefined : await deps.cache.read();
+    if (cached !== undefined && isUsable(cached, deps.now()))
+        return (await renewEarly(deps, cached).catch(() => undefined)) ?? cached;
+    return renewOrWait(deps).catch((error: unknown) => {
+        // In their last minute, the old credentials are still better than none.
+        if (cached !== undefined && cached.expiration > deps.now()) return cached;
+        throw error;
+    });
+}
+
+/** Returns undefined if no renewal is due, or another process is at it. A failure is not shared with other callers. */
+async function renewEarly(deps: SessionDeps, cached: Credentials): Promise<Credentials | undefined> {
+    const lock = isFresh(cached, deps.now()) ? undefined : deps.tryLock();
+    if (lock === undefined) return undefined;
     try {
-        return await renewOrWait(deps);
-    } catch (error) {
-        const isTransient = error instanceof SignInFailed && TRANSIENT_REASONS.includes(error.reason);
-        const cached = isTransient ? await deps.cache.read() : undefined;
-        if (cached === undefined || !isUsable(cached, deps.now())) throw error;
-        return cached;
+        if (deps.earlyRenewals.isWithin(EARLY_INTERVAL_MS, deps.now())) return undefined;
+        deps.earlyRenewals.write(deps.now());
+        return await deps.renew(true);
+    } finally {
+        lock.release();
     }
 }
 
@@ -53,19 +64,15 @@ async function renewOrWait(deps: SessionDeps): Promise<Credentials> {
         // If another process's sign-in just failed, share its error: repeating a wrong password could lock the account.
         const failure = failures.readSince(started);
         if (failure !== undefined) throw failure;
-        if (hasLock) return signInAndSave(deps);
-        const waitedMs = now().getTime() - started.getTime();
-        if (waitedMs > FALLBACK_AFTER_MS && cached !== undefined && isUsable(cached, now())) return cached;
-        if (waitedMs > WAIT_LIMIT_MS) throw waitTimeoutError();
+        if (hasLock) return renewOrRecordFailure(deps);
+        if (now().getTime() - started.getTime() > WAIT_LIMIT_MS) throw waitTimeoutError();
         return undefined;
     });
 }
 
-async function signInAndSave({ signIn, cache, failures, now }: SessionDeps): Promise<Credentials> {
+async function renewOrRecordFailure({ renew, failures, now }: SessionDeps): Promise<Credentials> {
     try {
-        const credentials = await signIn();
-        await cache.save(credentials);
-        return credentials;
+        return await renew(false);
     } catch (error) {
         if (error instanceof SignInFailed) failures.write(error, now());
         throw error;

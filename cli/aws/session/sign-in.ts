@@ -1,9 +1,9 @@
 /** Gets temporary AWS credentials: signs the user in, chooses the role, assumes it, and checks the session's length. */
 import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
-import { tryParseJson } from "../../../provider/shared/json";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { SignInFailed } from "../sign-in/failure";
 import type { Prompter, IdentityProof } from "../sign-in/identity-provider";
+import { listUserNames, parseClaims } from "../sign-in/oidc/tokens";
 import { parseAssertion } from "./assertion";
 import { isFresh, type Credentials } from "./credentials";
 import { chooseStsEndpoint, type SignInNetwork } from "./endpoint";
@@ -57,7 +57,7 @@ function withSignedInUser(error: unknown, proof: IdentityProof, { sessionName }:
         sessionName === undefined
             ? " The session has that name too: if the trust policy requires another, such as portcullis, set it with `--session-name`, or with `sessionName` in a CliProfile."
             : "";
-    const remedy = `${error.remedy} You are signed in as ${user}: to change that, run \`portcullis credentials forget\`.${naming}`;
+    const remedy = `${error.remedy} You are signed in as ${user}: to change that, set \`--user\`, or run \`portcullis credentials forget\`.${naming}`;
     return new SignInFailed(error.reason, error.problem, remedy);
 }
 
@@ -172,25 +172,15 @@ function requireRolePairs(roles: readonly string[]): readonly RolePair[] {
     );
 }
 
-function parseClaims(token: string): ReadonlyMap<string, unknown> {
-    const claims = tryParseJson(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
-    return new Map(Object.entries(typeof claims === "object" && claims !== null ? claims : {}));
-}
-
 /** Returns the time of a JWT's `iat` claim. */
 function readIssueTime(token: string): Date | undefined {
     const seconds = parseClaims(token).get("iat");
     return typeof seconds === "number" ? new Date(seconds * 1000) : undefined;
 }
 
-/** Claims that identify a user, the most readable first. */
-const USER_CLAIMS = ["email", "preferred_username", "upn", "unique_name", "sub"];
-
 /** Returns the ID token's user as a valid role session name, which CloudTrail logs with every action. */
 function readUserName(token: string): string | undefined {
-    const claims = parseClaims(token);
-    const names = USER_CLAIMS.map((name) => claims.get(name)).filter((name) => typeof name === "string");
-    return names
+    return listUserNames(token)
         .map((name) => name.replaceAll(/[^\w+=,.@-]+/g, "-").slice(0, 64))
         .find((name) => name.length >= 2);
 }

@@ -1,7 +1,7 @@
 /** Saves an identity provider's cookies between sign-ins, as a browser does, so that the user is prompted only once. */
 import type { NetworkOptions } from "../../../provider/shared/https/agent";
 import { Browser } from "./browser";
-import { SignInFailed } from "./failure";
+import { SignInFailed, signInExpiredError } from "./failure";
 import type { IdentityProvider, Prompter, IdentityProof } from "./identity-provider";
 
 /** Navigates the provider's pages until they return a SAML response. Valid cookies skip the prompts. */
@@ -9,6 +9,7 @@ export type VisitPages = (
     browser: Browser,
     prompter: Prompter,
     signal: AbortSignal,
+    isSilent: boolean,
 ) => Promise<IdentityProof>;
 
 /**
@@ -22,9 +23,11 @@ export function withSavedCookies(
 ): IdentityProvider {
     return {
         signIn: async (prompter, signal, session) => {
+            const isSilent = session?.isSilent === true;
             const attempt = async (cookies: string | undefined, attemptPrompter: Prompter) => {
+                if (isSilent && cookies === undefined) throw signInExpiredError();
                 const browser = new Browser(startUrl, network, signal, cookies);
-                const proof = await visitPages(browser, attemptPrompter, signal);
+                const proof = await visitPages(browser, attemptPrompter, signal, isSilent);
                 await session?.save(browser.exportCookies());
                 return proof;
             };
@@ -46,9 +49,9 @@ export function withSavedCookies(
                 return interaction.hasOccurred ? proof : { ...proof, isReused: true };
             } catch (error) {
                 // Stale cookies can cause an error page or a redirect loop, so retry without cookies. Do not retry if
-                // the user has already seen a prompt, or if other processes are using the session (`isReadOnly`).
+                // the user has already seen a prompt.
                 const mayBeStale = error instanceof SignInFailed && error.reason !== "unreachable";
-                if (!mayBeStale || interaction.hasOccurred || session.isReadOnly) throw error;
+                if (!mayBeStale || interaction.hasOccurred) throw error;
                 return attempt(undefined, prompter);
             }
         },

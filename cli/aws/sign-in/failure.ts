@@ -44,7 +44,20 @@ export class SignInFailed extends PortcullisError {
 
 /** The user was asked, and gave no answer. */
 export class PromptCancelled extends SignInFailed {
-    constructor(question: string) {
-        super("noTerminal", `No ${question} was given.`, "Run this again, and enter it.");
+    /** @param isDialog whether an askpass program asked, and not the terminal */
+    constructor(
+        question: string,
+        public readonly isDialog: boolean,
+    ) {
+        super(
+            "noTerminal",
+            `No ${question} was given.`,
+            `Run this again${isDialog ? " in half a minute" : ""}, and enter it.`,
+        );
     }
+}
+
+/** The failure of a silent attempt that would need the user. */
+export function signInExpiredError(): SignInFailed {
+    return new SignInFailed("noTerminal", "The saved sign-in has expired.", "Run this again.");
 }

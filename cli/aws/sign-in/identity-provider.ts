@@ -37,8 +37,10 @@ export interface ProviderSession {
     /** The secret cookies or tokens that were saved last. They may have expired or been revoked since. */
     readonly state: string | undefined;
     readonly save: (state: string) => Promise<void>;
-    /** Whether other processes are using the state. If so, do not spend a refresh token or start a new sign-in. */
+    /** Whether other processes are using the state. If so, do not spend a refresh token. */
     readonly isReadOnly: boolean;
+    /** Whether only the saved state may be used: no password, question, browser, push or text message. */
+    readonly isSilent?: boolean;
     /** Whether AWS rejected the proof that the saved state produced. If so, the provider must obtain a new proof. */
     readonly isRejected?: boolean;
 }

@@ -39,7 +39,7 @@ export interface OidcSignInArgs {
     clientSecretFile?: pulumi.Input<string>;
     /** The name of an environment variable that holds the secret at sign-in. An alternative to `clientSecretFile`. */
     clientSecretEnv?: pulumi.Input<string>;
-    /** Sign in with a browser on this machine, or with a code that is entered on any device. Default: `"browser"`. */
+    /** Sign in with a browser on this machine, or with a code that is entered on any device. Default: the browser, or the code if none opens. */
     flow?: pulumi.Input<"browser" | "device">;
     /** The local port that the browser returns to, 1 to 65535. Default: any free port. */
     port?: pulumi.Input<number>;

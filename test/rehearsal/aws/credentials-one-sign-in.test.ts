@@ -202,6 +202,7 @@ describe("one sign-in for all roles", function () {
             const args = ["--provider", "oidc", "--url", url, "--client-id", openId.CLIENT_ID, "--ca", ca];
             return {
                 browser,
+                who,
                 call: (...more: string[]) => run([...args, ...more], browser.environment),
                 tokenRequests: () => provider.log.filter((path) => path === "/token").length,
             };
@@ -225,6 +226,22 @@ describe("one sign-in for all roles", function () {
             writeFileSync(file, used);
             assertSucceeded(await call(...role(4)));
             assert.equal(browser.visits(), 2);
+        });
+
+        it("signs in the user who is asked for, whoever the browser is signed in as", async () => {
+            const { call, who } = await setUp(3_600);
+            const findUser = async (...more: string[]) => {
+                const { err } = await call("--role", `arn:aws:iam::${ACCOUNT_ID}:role/Other`, ...more);
+                return /You are signed in as (\w+)/.exec(err)?.[1] ?? err;
+            };
+            assert.equal(await findUser(), "grace");
+            who.username = "admin";
+            assert.equal(await findUser(), "grace");
+            assertSucceeded(await run(["forget"]));
+            assert.equal(await findUser(), "admin");
+            who.username = "ada";
+            assert.equal(await findUser("--user", "ada"), "ada");
+            assert.match(await findUser("--user", "grace"), /signed in "ada", not "grace"/);
         });
 
         it("reuses the ID token, gets a new one if STS refuses it, and says why it has no list of roles", async () => {

@@ -59,7 +59,7 @@ const SIGNING_IN: readonly Refusal[] = [
     {
         of: "a one-time code that nobody gives",
         exitCode: 3,
-        line: "No one-time code was given. Run this again, and enter it.",
+        line: "No one-time code was given. Run this again in half a minute, and enter it.",
         by: ({ idp }) => Object.assign(idp.settings, { factor: "code" }),
         environment: { TEST_CODE: "" },
     },

@@ -15,6 +15,7 @@ export interface Login {
 export interface Caller {
     readonly startsAt: number;
     readonly diesAt?: number | undefined;
+    readonly isForced?: boolean;
 }
 
 export interface Ended {
@@ -26,6 +27,7 @@ export interface Ended {
 const KEY = "the request";
 /** What a look at a file takes. */
 const LOOK_MS = 1;
+const EARLY_LIMIT_MS = 5_000;
 
 export class VirtualCallers {
     public now = 0;
@@ -37,6 +39,7 @@ export class VirtualCallers {
     public readonly ended = new Map<number, Ended>();
     private readonly files = new Map<"session" | "failure", string>();
     private readonly events: { readonly at: number; readonly run: () => void }[] = [];
+    private earlyRenewalAt = -Infinity;
     private holder: symbol | undefined;
     private readonly signingIn = new Set<symbol>();
 
@@ -47,11 +50,11 @@ export class VirtualCallers {
         this.at(at, () => this.files.set(file, change(this.files.get(file) ?? "")));
     }
 
-    public call(index: number, { startsAt, diesAt }: Caller): void {
+    public call(index: number, { startsAt, diesAt, isForced = false }: Caller): void {
         const me = Symbol(index.toString());
         let alive = true;
         this.at(startsAt, () => {
-            this.caller(me, startsAt, () => alive).then(
+            this.caller(me, startsAt, isForced, () => alive).then(
                 (credentials) => alive && this.ended.set(index, { at: this.now, credentials }),
                 (error: unknown) => {
                     if (!(error instanceof SignInFailed)) throw error;
@@ -83,7 +86,12 @@ export class VirtualCallers {
         }
     }
 
-    private caller(me: symbol, startsAt: number, isAlive: () => boolean): Promise<Credentials> {
+    private caller(
+        me: symbol,
+        startsAt: number,
+        isForced: boolean,
+        isAlive: () => boolean,
+    ): Promise<Credentials> {
         /** What a process that was killed waits for never comes. */
         const pause = (milliseconds: number) =>
             new Promise<void>((resolve) => {
@@ -101,15 +109,16 @@ export class VirtualCallers {
                     const kept = parseCacheEntry(KEY, this.files.get("session") ?? "");
                     return kept?.place === "here" ? kept.credentials : undefined;
                 },
-                save: async (credentials) => {
-                    await pause(LOOK_MS);
-                    this.files.set("session", serializeCacheEntry(KEY, { place: "here", credentials }));
-                },
             },
             failures: {
                 readSince: (moment) => parseFailureSince(this.files.get("failure") ?? "", moment),
                 write: (failure, now) => this.files.set("failure", serializeFailure(failure, now)),
             },
+            earlyRenewals: {
+                isWithin: (milliseconds, now) => now.getTime() - this.earlyRenewalAt < milliseconds,
+                write: (now) => (this.earlyRenewalAt = now.getTime()),
+            },
+            isForced,
             tryLock: () => {
                 if (this.holder !== undefined) return undefined;
                 this.holder = me;
@@ -119,16 +128,26 @@ export class VirtualCallers {
                     },
                 };
             },
-            signIn: async () => {
+            renew: async (isEarly) => {
                 const { takesMs, fails, lifeMs } = this.login(this.logins.length);
                 this.logins.push(this.now);
                 this.signingIn.add(me);
                 this.most = Math.max(this.most, this.signingIn.size);
-                await pause(takesMs);
+                const isTooSlow = isEarly && takesMs > EARLY_LIMIT_MS;
+                await pause(isTooSlow ? EARLY_LIMIT_MS : takesMs);
                 this.signingIn.delete(me);
+                if (isTooSlow) throw new SignInFailed("noTerminal", "It took too long.", "Try again.");
                 if (fails !== undefined) throw new SignInFailed(fails, "It failed.", "Try again.");
                 const expiration = new Date(this.now + lifeMs);
-                return { accessKeyId: "ASIA", secretAccessKey: "secret", sessionToken: KEY, expiration };
+                const credentials = {
+                    accessKeyId: "ASIA",
+                    secretAccessKey: "secret",
+                    sessionToken: KEY,
+                    expiration,
+                };
+                await pause(LOOK_MS);
+                this.files.set("session", serializeCacheEntry(KEY, { place: "here", credentials }));
+                return credentials;
             },
         });
     }

@@ -4,7 +4,7 @@ import type { NetworkOptions } from "../../../../provider/shared/https/agent";
 import { buildCodeQuestion, showChallenge, wrongCodeError } from "../authenticators";
 import type { Browser } from "../browser";
 import { withSavedCookies } from "../cookie-session";
-import { SignInFailed } from "../failure";
+import { SignInFailed, signInExpiredError } from "../failure";
 import type { IdentityProvider, Prompter, IdentityProof, Question } from "../identity-provider";
 import { AuthenticatorChooser } from "./chooser";
 import type { Page } from "./page";
@@ -22,8 +22,8 @@ export function createFormsProvider(
     username: string | undefined,
     network: NetworkOptions,
 ): IdentityProvider {
-    return withSavedCookies(reader.start, network, (browser, prompter, signal) =>
-        new FormSignIn(reader, browser, prompter, username).run(signal),
+    return withSavedCookies(reader.start, network, (browser, prompter, signal, isSilent) =>
+        new FormSignIn(reader, browser, prompter, username).run(signal, isSilent),
     );
 }
 
@@ -49,11 +49,14 @@ class FormSignIn {
         this.#chooser = new AuthenticatorChooser(prompter, reader.authenticator);
     }
 
-    public async run(signal: AbortSignal): Promise<IdentityProof> {
+    public async run(signal: AbortSignal, isSilent: boolean): Promise<IdentityProof> {
         let page = await this.browser.open(this.reader.start);
         let autoSubmits = 0;
         for (let pageCount = 0; pageCount < MAX_PAGES; pageCount += 1) {
-            const step = await this.#chooser.resolve(this.reader.read(page));
+            const found = this.reader.read(page);
+            // Even a step that needs no question can make the provider call the user's phone.
+            if (isSilent && found.kind !== "samlResponse") throw signInExpiredError();
+            const step = await this.#chooser.resolve(found);
             switch (step.kind) {
                 case "samlResponse":
                     // A trusted host belongs to the identity provider, so a response addressed to one is an

@@ -131,7 +131,7 @@ export function missingIdTokenError(host: string): SignInFailed {
 }
 
 /** Returns the provider's error code (RFC 6749, 5.2), or the library's code for a timeout. */
-function readErrorCode(error: unknown): string | undefined {
+export function readErrorCode(error: unknown): string | undefined {
     if (!(error instanceof Error)) return undefined;
     if ("error" in error && typeof error.error === "string") return toShortLine(error.error);
     return getSystemCode(error) === "OAUTH_TIMEOUT" ? "OAUTH_TIMEOUT" : undefined;

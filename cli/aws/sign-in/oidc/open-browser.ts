@@ -55,12 +55,13 @@ function splitWords(line: string, platform: NodeJS.Platform): string[] {
 }
 
 function listPlatformOpeners(platform: NodeJS.Platform, environment: NodeJS.ProcessEnv): Command[] {
-    if (platform === "darwin") return [["open"]];
-    if (platform === "win32") return [WINDOWS_OPENER];
     const isSet = (name: string): boolean => (environment[name] ?? "") !== "";
+    // Over SSH, these would open a browser on a screen that the user does not see.
+    if (platform === "darwin") return isSet("SSH_CONNECTION") ? [] : [["open"]];
+    if (platform === "win32") return isSet("SSH_CONNECTION") ? [] : [WINDOWS_OPENER];
     return [
         // WSL sets DISPLAY too, but the user's browser runs on Windows, so try that first.
-        ...(isSet("WSL_DISTRO_NAME") ? [["wslview"], WINDOWS_OPENER] : []),
+        ...(isSet("WSL_DISTRO_NAME") && !isSet("SSH_CONNECTION") ? [["wslview"], WINDOWS_OPENER] : []),
         ...(isSet("DISPLAY") || isSet("WAYLAND_DISPLAY") ? [["xdg-open"]] : []),
     ];
 }

@@ -3,19 +3,35 @@ import type { TokenEndpointResponse, TokenEndpointResponseHelpers } from "openid
     "resolution-mode": "import",
 };
 import type { NetworkOptions } from "../../../../provider/shared/https/agent";
-import { SignInFailed } from "../failure";
+import { toShortLine } from "../../../../provider/shared/text/one-line";
+import { SignInFailed, signInExpiredError } from "../failure";
 import type { IdentityProvider, Prompter } from "../identity-provider";
-import { discoverClient, missingIdTokenError, translateOidcError, type Client } from "./client";
+import {
+    discoverClient,
+    missingIdTokenError,
+    readErrorCode,
+    translateOidcError,
+    type Client,
+} from "./client";
 import { listenForRedirect } from "./loopback";
 import { openBrowser } from "./open-browser";
-import { canReuseIdToken, buildOfflineParameters, readTokens, type Tokens } from "./tokens";
+import {
+    belongsTo,
+    canReuseIdToken,
+    buildOfflineParameters,
+    listUserNames,
+    readTokens,
+    withLoginPrompt,
+    type Tokens,
+} from "./tokens";
 
 export interface OidcSettings {
     readonly issuer: URL;
     /** The client ID. It is also the token's audience, which the OIDC provider in IAM must list. */
     readonly clientId: string;
     readonly clientSecret?: string | undefined;
-    readonly flow: "browser" | "device";
+    /** Default: the browser, or the device flow if none opens. */
+    readonly flow?: "browser" | "device" | undefined;
     /** The port on 127.0.0.1 that the browser is redirected to. Default: any free port. */
     readonly port?: number | undefined;
     /** Scopes to request in addition to `openid`. */
@@ -32,24 +48,34 @@ export function createOidcProvider(
     network: NetworkOptions,
     openUrl: (address: URL) => Promise<boolean> = openBrowser,
 ): IdentityProvider {
-    const { issuer, clientId, flow } = settings;
+    const { issuer, clientId, username } = settings;
     return {
         signIn: async (prompter, signal, session) => {
-            const saved = readTokens(session?.state, Date.now());
+            const stored = readTokens(session?.state, Date.now());
+            const saved = stored !== undefined && belongsTo(stored, username) ? stored : undefined;
             if (saved !== undefined && session?.isRejected !== true && canReuseIdToken(saved, Date.now())) {
                 return { kind: "oidc", idToken: saved.idToken, isReused: true };
             }
             // Another process may be refreshing, and reusing a refresh token revokes the session. So give up.
-            if (session?.isReadOnly === true) throw cannotPromptError();
+            if (session?.isReadOnly === true) throw signInExpiredError();
             const client = await discoverClient(issuer, clientId, network, signal, settings.clientSecret);
-            const authorize = (parameters: AuthParameters): Promise<TokenResponse> =>
-                flow === "device"
-                    ? runDeviceFlow(client, parameters, prompter, signal)
-                    : runBrowserFlow(client, settings.port ?? 0, parameters, prompter, signal, openUrl);
+            const authorize = (parameters: AuthParameters) =>
+                runFlow(client, settings, parameters, prompter, signal, openUrl);
+            const signInAnew = async (mustAsk: boolean): Promise<Tokens> => {
+                if (session?.isSilent === true) throw signInExpiredError();
+                const tokens = extractTokens(
+                    await authorizeOffline(client, settings, mustAsk, authorize),
+                    issuer,
+                );
+                if (belongsTo(tokens, username)) return tokens;
+                if (mustAsk) throw otherUserError(tokens, settings);
+                return signInAnew(true);
+            };
             try {
+                // With nothing saved, as after `forget`, the browser's account need not be the one that is wanted.
                 const tokens =
                     (saved && (await refreshTokens(client, saved, issuer, signal))) ??
-                    extractTokens(await authorizeOffline(client, settings, authorize), issuer);
+                    (await signInAnew(session?.state === undefined));
                 await session?.save(JSON.stringify(tokens));
                 return { kind: "oidc", idToken: tokens.idToken };
             } catch (error) {
@@ -80,33 +106,42 @@ async function refreshTokens(
     }
 }
 
-/** Authorizes, and requests a refresh token. If the provider rejects the `offline_access` scope, retries without it. */
+/** Authorizes, and requests a refresh token. If the provider rejects the scopes that this adds, retries without them. */
 async function authorizeOffline(
     { configuration }: Client,
-    settings: OidcSettings,
+    { scopes = [], username }: OidcSettings,
+    mustAsk: boolean,
     authorize: (parameters: AuthParameters) => Promise<TokenResponse>,
 ): Promise<TokenResponse> {
-    const scope = formatScope(settings);
-    const hint: AuthParameters = settings.username === undefined ? {} : { login_hint: settings.username };
-    const offlineParameters = buildOfflineParameters(configuration.serverMetadata(), scope);
+    const metadata = configuration.serverMetadata();
+    const hint: AuthParameters = username === undefined ? {} : { login_hint: username };
+    const request = (parameters: AuthParameters) =>
+        authorize({ ...(mustAsk ? withLoginPrompt(metadata, parameters) : parameters), ...hint });
+    // Without these scopes, many providers name the user only by a number.
+    const nameScopes = ["email", "profile"].filter(
+        (name) => username !== undefined && metadata.scopes_supported?.includes(name) === true,
+    );
+    const scope = formatScope(scopes);
+    const offlineParameters = buildOfflineParameters(metadata, formatScope([...scopes, ...nameScopes]));
     try {
-        return await authorize({ ...offlineParameters, ...hint });
+        return await request(offlineParameters);
     } catch (error) {
-        const isScopeRefused = error instanceof Error && "error" in error && error.error === "invalid_scope";
-        if (!isScopeRefused || offlineParameters.scope === scope) throw error;
-        return authorize({ scope, ...hint });
+        if (readErrorCode(error) !== "invalid_scope" || offlineParameters.scope === scope) throw error;
+        return request({ scope });
     }
 }
 
-/** Runs the authorization code flow with a loopback redirect. */
-async function runBrowserFlow(
-    { library, configuration }: Client,
-    port: number,
+/** Runs the authorization code flow with a loopback redirect, or else the device flow. */
+async function runFlow(
+    client: Client,
+    { flow, port = 0 }: OidcSettings,
     parameters: AuthParameters,
     prompter: Prompter,
     signal: AbortSignal,
     openUrl: (address: URL) => Promise<boolean>,
 ): Promise<TokenResponse> {
+    if (flow === "device") return (await startDeviceFlow(client, parameters, prompter, signal))();
+    const { library, configuration } = client;
     const state = library.randomState();
     const nonce = library.randomNonce();
     const verifier = library.randomPKCECodeVerifier();
@@ -120,8 +155,20 @@ async function runBrowserFlow(
             ...(await createPkceChallenge(library, verifier)),
         });
         const isOpened = await openUrl(address);
+        if (!isOpened && flow === undefined) {
+            // The provider may lack the device flow, or refuse it to this client.
+            const finish = await startDeviceFlow(client, parameters, prompter, signal).catch(() => undefined);
+            if (finish !== undefined) return await finish();
+        }
         if (!prompter.show(`Sign in with your browser: ${address.href}`) && !isOpened)
             throw cannotPromptError();
+        const { host, port: boundPort } = loopback.address;
+        if (!isOpened) {
+            prompter.show(
+                `No browser opened. For one on another machine, first run \`ssh -L ${boundPort}:${host}\` from there to here.`,
+            );
+            prompter.show("Or use `--flow device`, once your administrator has allowed it for this client.");
+        }
         return await library.authorizationCodeGrant(configuration, await loopback.waitForRedirect(signal), {
             pkceCodeVerifier: verifier,
             expectedState: state,
@@ -133,13 +180,13 @@ async function runBrowserFlow(
     }
 }
 
-/** Runs the device flow (RFC 8628). The library polls at the interval that the provider allows. */
-async function runDeviceFlow(
+/** Starts the device flow (RFC 8628), and returns the function that waits for the user. */
+async function startDeviceFlow(
     { library, configuration }: Client,
     parameters: AuthParameters,
     prompter: Prompter,
     signal: AbortSignal,
-): Promise<TokenResponse> {
+): Promise<() => Promise<TokenResponse>> {
     const verifier = library.randomPKCECodeVerifier();
     const device = await library.initiateDeviceAuthorization(configuration, {
         ...parameters,
@@ -151,7 +198,8 @@ async function runDeviceFlow(
         throw cannotPromptError();
     const codeExpired = AbortSignal.timeout(device.expires_in * 1000);
     const options = { signal: AbortSignal.any([signal, codeExpired]) };
-    return library.pollDeviceAuthorizationGrant(configuration, device, { code_verifier: verifier }, options);
+    return () =>
+        library.pollDeviceAuthorizationGrant(configuration, device, { code_verifier: verifier }, options);
 }
 
 /** Creates the PKCE challenge (RFC 7636), so that only the process that began a sign-in can finish it. */
@@ -162,7 +210,7 @@ async function createPkceChallenge(library: Client["library"], verifier: string)
     };
 }
 
-function formatScope({ scopes = [] }: OidcSettings): string {
+function formatScope(scopes: readonly string[]): string {
     return [...new Set(["openid", ...scopes])].join(" ");
 }
 
@@ -174,6 +222,14 @@ function extractTokens(response: TokenResponse, issuer: URL): Tokens {
         return { idToken, refreshToken, receivedAt: now, expiresAt: claims.exp * 1000, signedInAt: now };
     }
     throw missingIdTokenError(issuer.host);
+}
+
+function otherUserError({ idToken }: Tokens, { issuer, username = "" }: OidcSettings): SignInFailed {
+    return new SignInFailed(
+        "answer",
+        `${issuer.host} signed in "${toShortLine(listUserNames(idToken)[0] ?? "")}", not "${username}".`,
+        "Sign out there in your browser, and run this again. If both are you, set `--user` (CliProfile: `username`) to the provider's name for you.",
+    );
 }
 
 function cannotPromptError(): SignInFailed {

@@ -1,4 +1,4 @@
-/** Decides how long saved OpenID Connect tokens are reused, and how to request a refresh token. */
+/** Reads OpenID Connect tokens, and decides how long they are reused and how they are requested. */
 import { z } from "zod";
 import { tryParseJson } from "../../../../provider/shared/json";
 
@@ -15,6 +15,7 @@ const tokensSchema = z.object({
 
 export type Tokens = z.infer<typeof tokensSchema>;
 
+const GOOGLE = "https://accounts.google.com";
 /** Limits a sign-in to one day, because some providers' refresh tokens last for months. */
 const MAX_SIGN_IN_MS = 24 * 3_600_000;
 /** An ID token older than this is refreshed if possible, so that a newly disabled user cannot assume more roles. */
@@ -34,6 +35,28 @@ export function canReuseIdToken({ refreshToken, receivedAt, expiresAt }: Tokens,
     return isValid && (refreshToken === undefined || now - receivedAt < MAX_REUSE_MS);
 }
 
+export function parseClaims(token: string): ReadonlyMap<string, unknown> {
+    const claims = tryParseJson(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
+    return new Map(Object.entries(typeof claims === "object" && claims !== null ? claims : {}));
+}
+
+/** Lists the names that an ID token gives its user, the most readable first. */
+export function listUserNames(token: string): readonly string[] {
+    const claims = parseClaims(token);
+    const values = ["email", "preferred_username", "upn", "unique_name", "sub"].map((name) =>
+        claims.get(name),
+    );
+    return values.filter((name) => typeof name === "string");
+}
+
+/** Checks whether the tokens are those of the user who was asked for. Without a name, anyone's will do. */
+export function belongsTo({ idToken }: Tokens, username: string | undefined): boolean {
+    return (
+        username === undefined ||
+        listUserNames(idToken).some((name) => name.toLowerCase() === username.toLowerCase())
+    );
+}
+
 export interface ProviderMetadata {
     readonly issuer: string;
     readonly scopes_supported?: readonly string[];
@@ -49,7 +72,7 @@ export interface ProviderMetadata {
  */
 export function buildOfflineParameters(provider: ProviderMetadata, scope: string): Record<string, string> {
     // Google uses a parameter instead of the `offline_access` scope.
-    if (provider.issuer === "https://accounts.google.com") return { scope, access_type: "offline" };
+    if (provider.issuer === GOOGLE) return { scope, access_type: "offline" };
     const scopes = new Set(scope.split(" "));
     const isKeycloak = provider.issuer.includes("/realms/");
     if (!isKeycloak && provider.scopes_supported?.includes("offline_access") === true)
@@ -57,4 +80,14 @@ export function buildOfflineParameters(provider: ProviderMetadata, scope: string
     const needsPrompt =
         scopes.has("offline_access") && !isKeycloak && provider.cloud_instance_name === undefined;
     return { scope: [...scopes].join(" "), ...(needsPrompt && { prompt: "consent" }) };
+}
+
+/** Adds the `prompt` that makes the provider ask who signs in, whoever the browser is signed in as. */
+export function withLoginPrompt(
+    { issuer }: ProviderMetadata,
+    parameters: Readonly<Record<string, string>>,
+): Record<string, string> {
+    // Google has no `login`.
+    const prompt = issuer === GOOGLE ? "select_account" : "login";
+    return { ...parameters, prompt: `${prompt} ${parameters.prompt ?? ""}`.trim() };
 }

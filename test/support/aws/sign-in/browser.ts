@@ -13,8 +13,8 @@ export async function visit(
     who: { readonly username: string; readonly password: string; readonly otp?: string },
     /** An origin that the browser does not go to: the result is an empty page with the address there. */
     stopAt?: string,
+    cookies = new CookieJar(),
 ): Promise<Page> {
-    const cookies = new CookieJar();
     const open = async (url: URL, method: "GET" | "POST", body: string): Promise<Page> => {
         if (url.origin === stopAt) return parsePage(url, 200, "");
         const answer = await sendHttpRequest({
@@ -54,6 +54,7 @@ export function startBrowser(folder: string, caPem: string, who: Parameters<type
     for (const name of ["xdg-open", "open"]) {
         writeFileSync(join(folder, name), `#!/bin/sh\necho "$1" >> '${log}'\n`, { mode: 0o755 });
     }
+    const cookies = new CookieJar();
     let visits = 0;
     const timer = setInterval(() => {
         const address = existsSync(log)
@@ -61,7 +62,7 @@ export function startBrowser(folder: string, caPem: string, who: Parameters<type
             : undefined;
         if (address === undefined) return;
         visits += 1;
-        void visit(new URL(address), caPem, who);
+        void visit(new URL(address), caPem, who, undefined, cookies);
     }, 50);
     return {
         environment: { DISPLAY: ":0", PATH: `${folder}:${process.env.PATH ?? ""}` },

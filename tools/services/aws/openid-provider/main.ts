@@ -60,6 +60,12 @@ async function main(): Promise<void> {
             await next();
             return;
         }
+        // A browser that is signed in sees no form, unless the client asks for one.
+        const { prompt } = await provider.interactionDetails(context.req, context.res);
+        if (prompt.name !== "login") {
+            context.redirect(await provider.interactionResult(context.req, context.res, { consent: {} }));
+            return;
+        }
         const form = new URLSearchParams(await text(context.req));
         if (form.get("password") !== PASSWORD) {
             context.body = SIGN_IN_FORM;

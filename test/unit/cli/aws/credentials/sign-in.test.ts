@@ -5,10 +5,16 @@ import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import { runAction } from "../../../../../cli/aws/credentials/actions";
 import { buildRequest, parseFlags } from "../../../../../cli/aws/credentials/flags";
 import { createPrompter } from "../../../../../cli/aws/credentials/prompter";
-import { accountPathPrefix, signInOnce } from "../../../../../cli/aws/credentials/shared-sign-in";
+import {
+    accountPathPrefix,
+    signInOnce,
+    type Occasion,
+} from "../../../../../cli/aws/credentials/shared-sign-in";
 import { signInForRoles } from "../../../../../cli/aws/credentials/sign-in";
+import { openTimeRecord } from "../../../../../cli/aws/session/failure-record";
 import { tryLock } from "../../../../../cli/aws/session/lock";
 import { SessionStore } from "../../../../../cli/aws/session/store";
+import type { FailureReason } from "../../../../../cli/aws/sign-in/failure";
 import type { IdentityProvider } from "../../../../../cli/aws/sign-in/identity-provider";
 import {
     startIdentityProvider,
@@ -31,7 +37,7 @@ function writeAskpass(password: string): void {
 }
 
 beforeEach(async () => {
-    provider = await startIdentityProvider(() => "");
+    provider = await startIdentityProvider(() => Buffer.from("<Response/>").toString("base64"));
     folder = createFolder();
     writeFileSync(join(folder, "ca.pem"), provider.caPem);
     writeAskpass("wrong");
@@ -58,7 +64,6 @@ function buildOptions(change: Readonly<Record<string, string>> = {}) {
         request: buildRequest(args, aws.url),
         store: new SessionStore(folder, "file"),
         signal: new AbortController().signal,
-        waitLimitMs: 0,
     };
 }
 
@@ -91,7 +96,7 @@ test("gives a saved sign-in only to its own user and address", async () => {
         };
         await signInOnce(
             recorder,
-            { store, identity: request.provider, waitLimitMs: 0 },
+            { store, identity: request.provider, occasion: "command" },
             personWith(),
             signal,
         );
@@ -138,8 +143,7 @@ test("stops asking a program after three wrong passwords", async () => {
     let message = "";
     for (let run = 0; run < 4; run += 1) {
         message = await refusalOf(signInForRoles(buildOptions()), "wrongPassword");
-        // A later process ignores the failures from before its start.
-        for (const name of readdirSync(folder)) if (name.endsWith(".failure")) rmSync(join(folder, name));
+        startLaterProcess();
     }
     expect(message).toContain("not asked again");
     expect(provider.countPasswordAttempts()).toBe(3);
@@ -148,8 +152,50 @@ test("stops asking a program after three wrong passwords", async () => {
 test("does not sign in while another caller does", async () => {
     const options = buildOptions();
     const lock = tryLock(`${accountPathPrefix(folder, options.request.provider)}.lock`);
-    await refusalOf(signInForRoles(options).finally(lock?.release), "busy");
+    const waiting = signInForRoles({ ...options, signal: AbortSignal.timeout(300) });
+    await expect(waiting.finally(lock?.release)).rejects.toMatchObject({ name: "TimeoutError" });
     expect(provider.log).toEqual([]);
+});
+
+/** Removes the records of failures, which a later process would ignore. */
+function startLaterProcess(): void {
+    for (const name of readdirSync(folder)) if (name.endsWith("failure")) rmSync(join(folder, name));
+}
+
+test.each(["keycloak", "adfs", "okta"] as const)(
+    "an early renewal at %s uses the cookies, and no password",
+    async (kind) => {
+        const options = buildOptions({ provider: kind, url: provider.urls[kind], user: "ada@example.com" });
+        const signIn = (occasion: Occasion) => refusalOf(signInForRoles({ ...options, occasion }), "role");
+        const failEarly = () => refusalOf(signInForRoles({ ...options, occasion: "early" }), "noTerminal");
+        writeAskpass("correct horse");
+        await failEarly();
+        // The sign-in works, but its response lists no role. The early failure is not passed on.
+        await signIn("expiry");
+        await signIn("early");
+        provider.expireSessions();
+        setVariable("DBUS_SESSION_BUS_ADDRESS", `unix:path=${folder}/bus`);
+        mockSpawn(() => ({ stdout: JSON.stringify({ value: "stale" }) }));
+        await failEarly();
+        expect(provider.countPasswordAttempts()).toBe(1);
+        // The keyring's password is still used once the session has ended.
+        expect(
+            await refusalOf(signInForRoles({ ...options, occasion: "expiry" }), "wrongPassword"),
+        ).toContain("keyring");
+    },
+);
+
+test("a cancelled dialog stays away for half a minute, unless the user asks for it", async () => {
+    const call = (occasion: Occasion, reason: FailureReason = "noTerminal") =>
+        refusalOf(signInForRoles({ ...buildOptions(), occasion }), reason).finally(startLaterProcess);
+    writeAskpass("; exit 1");
+    expect(await call("expiry")).toContain("No password");
+    expect(await call("expiry")).toContain("was cancelled");
+    expect(await call("command")).toContain("No password");
+    const file = `${accountPathPrefix(folder, buildOptions().request.provider)}.cancelled`;
+    openTimeRecord(file).write(new Date(Date.now() - 31_000));
+    writeAskpass("wrong");
+    await call("expiry", "wrongPassword");
 });
 
 test("sends no empty password", async () => {

@@ -28,7 +28,7 @@ test("a wrong password is tried once by a hundred callers, and again by who come
     callers.call(100, { startsAt: 5_000 });
     await callers.run();
     // Each has looked at the file before.
-    expect(callers.logins).toEqual([1, 5_001]);
+    expect(callers.logins).toEqual([2, 5_002]);
     expect([...callers.ended.values()].map(({ reason }) => reason)).toEqual(Array(101).fill("wrongPassword"));
 });
 
@@ -40,27 +40,51 @@ test("callers wait for a user who takes nine minutes, but not for a suspended pr
     expect(stuck.ended.get(1)?.reason).toBe("busy");
 });
 
-test("a waiting caller returns the old session before Go's SDK would kill it", async () => {
-    const callers = new VirtualCallers((index) => ({ ...LOGIN, takesMs: index === 0 ? 1 : 5 * MINUTE }));
-    for (const [index, startsAt] of [0, 50 * MINUTE, 50 * MINUTE + 10].entries())
-        callers.call(index, { startsAt });
+/** One caller gets a session of an hour. The others call at these minutes, and their sign-ins go as `later` says. */
+async function callLater(minutes: readonly number[], later: Partial<Login>, isForced = false) {
+    const callers = new VirtualCallers((index) => ({ ...LOGIN, ...(index === 0 ? { takesMs: 1 } : later) }));
+    for (const [index, minute] of [0, ...minutes].entries())
+        callers.call(index, { startsAt: minute * MINUTE, isForced: isForced && index === 1 });
     await callers.run();
-    expect(callers.ended.get(2)?.credentials).toEqual(callers.ended.get(0)?.credentials);
-    expect(callers.ended.get(2)?.at).toBeLessThan(50 * MINUTE + LIMIT);
+    const results = minutes.map((_minute, index) => {
+        const { credentials, reason } = callers.ended.get(index + 1) ?? {};
+        return reason ?? ((credentials?.expiration.getTime() ?? 0) > 61 * MINUTE ? "new" : "old");
+    });
+    return { callers, results, tried: callers.logins.slice(1).map((at) => Math.floor(at / MINUTE)) };
+}
+
+test("a session is renewed once less than 15 minutes remain", async () => {
+    expect(await callLater([44, 46, 47], {})).toMatchObject({ results: ["old", "new", "new"], tried: [46] });
 });
 
-test("a session is renewed before 15 minutes remain; what is left of it is given only where that cannot be", async () => {
-    const logins: Login[] = [LOGIN, { ...LOGIN, fails: "unreachable" }, { ...LOGIN, fails: "wrongPassword" }];
-    const callers = new VirtualCallers((index) => logins[index] ?? LOGIN);
-    for (const [index, minute] of [0, 44, 46, 47, 48].entries()) {
-        callers.call(index, { startsAt: minute * MINUTE });
-    }
-    await callers.run();
-    expect(callers.logins.map((at) => Math.floor(at / MINUTE))).toEqual([0, 46, 47, 48]);
-    const [first, second, third, fourth, fifth] = [0, 1, 2, 3, 4].map((index) => callers.ended.get(index));
-    expect([second?.credentials, third?.credentials]).toEqual([first?.credentials, first?.credentials]);
-    expect(fourth?.reason).toBe("wrongPassword");
-    expect(fifth?.credentials?.expiration.getTime()).toBeGreaterThan(100 * MINUTE);
+test("nobody waits for another caller's early renewal", async () => {
+    const { callers, results } = await callLater([50, 50.01], {});
+    expect(results).toEqual(["new", "old"]);
+    expect(callers.ended.get(2)?.at).toBeLessThan(50.01 * MINUTE + 10);
+});
+
+test.each(["unreachable", "wrongPassword"] as const)(
+    "an early renewal that fails with %s is quiet, and rare",
+    async (fails) => {
+        const minutes = Array.from({ length: 13 }, (_none, index) => 46 + index);
+        const { results, tried } = await callLater(minutes, { fails });
+        expect(new Set(results)).toEqual(new Set(["old"]));
+        expect(tried).toEqual([46, 51, 56]);
+    },
+);
+
+test("in the last minute the sign-in may take its time, and a failure only shows after expiry", async () => {
+    expect((await callLater([59.5], { takesMs: 2 * MINUTE })).results).toEqual(["new"]);
+    const { results } = await callLater([59.5, 59.99, 61], { fails: "unreachable" });
+    expect(results).toEqual(["old", "unreachable", "unreachable"]);
+});
+
+test("a forced renewal replaces a good session, and keeps it on failure", async () => {
+    expect((await callLater([10, 11], {}, true)).results).toEqual(["new", "new"]);
+    expect((await callLater([10, 11], { fails: "unreachable" }, true)).results).toEqual([
+        "unreachable",
+        "old",
+    ]);
 });
 
 test("1,000 random runs with kills, damage and expiry: nobody hangs, or gets what has expired or is another's", async () => {
@@ -126,7 +150,7 @@ test("1,000 random runs with kills, damage and expiry: nobody hangs, or gets wha
                 expect(end.at - startsAt).toBeLessThan(run.callers.length * LIMIT);
                 if (end.credentials === undefined) continue;
                 expect(end.credentials.sessionToken).toBe("the request");
-                expect(end.credentials.expiration.getTime() - end.at).toBeGreaterThan(MINUTE - 10);
+                expect(end.credentials.expiration.getTime() - end.at).toBeGreaterThan(0);
             }
         }),
         { numRuns: 1_000 },

@@ -134,6 +134,20 @@ test.each([
     expect(session.state).toBeUndefined();
 });
 
+test("a silent attempt does not answer ADFS's page that calls the phone", async () => {
+    await signIn("adfs");
+    Object.assign(session, { isSilent: true });
+    const methods: unknown[] = [];
+    provider.settings.pages = ({ method }) => {
+        methods.push(method);
+        return {
+            body: '<form method="post"><input type="hidden" name="AuthMethod" value="AzureMfaAuthentication"/></form>',
+        };
+    };
+    await refusalOf(signIn("adfs"), "noTerminal");
+    expect(methods).toEqual(["GET"]);
+});
+
 test("refuses a name that matches two authenticators", async () => {
     provider.settings.pages = () => CODE_PAGE;
     expect(await refusalOf(signIn("keycloak", { authenticator: "phone" }), "secondFactor")).toContain(
@@ -151,8 +165,14 @@ describe("OpenID Connect", () => {
             id_token: `${encode({ alg: "RS256" })}.${encode(claims)}.c2ln`,
         });
 
+    /** The parameters of each address that the browser opened. */
+    let visits: Record<string, string>[];
+    beforeEach(() => {
+        visits = [];
+    });
+
     /** The browser comes back twice: first with a wrong state, then with the right one. */
-    function signInByBrowser(respond: (claims: object, form: URLSearchParams) => Reply) {
+    function signInByBrowser(respond: (claims: object, form: URLSearchParams) => Reply, username?: string) {
         const issuer = provider.urls.adfs;
         const iat = Math.floor(Date.now() / 1_000);
         let nonce: string | null = null;
@@ -162,9 +182,11 @@ describe("OpenID Connect", () => {
                       issuer,
                       authorization_endpoint: `${issuer}/authorize`,
                       token_endpoint: `${issuer}/token`,
+                      scopes_supported: ["openid", "email"],
                   })
                 : respond({ iss: issuer, aud: "aws", sub: "ada", iat, exp: iat + 300, nonce }, form);
         const openBrowser = async ({ searchParams }: URL) => {
+            visits.push(Object.fromEntries(searchParams));
             nonce = searchParams.get("nonce");
             for (const query of [
                 "code=wrong&state=wrong",
@@ -174,7 +196,11 @@ describe("OpenID Connect", () => {
             return searchParams.has("code_challenge") || Promise.reject(new Error("PKCE is missing."));
         };
         const settings = { issuer: new URL(issuer), clientId: "aws", clientSecret, flow: "browser" } as const;
-        return createOidcProvider(settings, provider, openBrowser).signIn(personWith(), signal, session);
+        return createOidcProvider({ ...settings, username }, provider, openBrowser).signIn(
+            personWith(),
+            signal,
+            session,
+        );
     }
 
     test("redeems only the code that comes with its state", async () => {
@@ -245,8 +271,93 @@ describe("OpenID Connect", () => {
         expect(provider.log).toHaveLength(requests);
     });
 
+    test("a silent attempt uses the refresh token, but opens no browser", async () => {
+        Object.assign(session, { isSilent: true });
+        saveExpiredToken();
+        await refusalOf(
+            signInByBrowser(() => json({ error: "invalid_grant" }, 400)),
+            "noTerminal",
+        );
+        expect(await signInByBrowser((claims) => issueToken({ ...claims, nonce: undefined }))).toMatchObject({
+            kind: "oidc",
+        });
+        expect(visits).toEqual([]);
+    });
+
+    test("makes the provider ask who signs in only if nothing is saved", async () => {
+        await signInByBrowser(issueToken);
+        session.state = "expired";
+        await signInByBrowser(issueToken);
+        expect(visits.map(({ prompt, scope }) => [prompt, scope])).toEqual([
+            ["login", "openid"],
+            [undefined, "openid"],
+        ]);
+    });
+
+    test("takes neither the saved token nor the browser's account for another user", async () => {
+        await signInByBrowser(issueToken);
+        const asAsked = (claims: object) =>
+            issueToken({
+                ...claims,
+                email: visits.at(-1)?.prompt === "login" ? "Admin@example.com" : "ada@example.com",
+            });
+        await signInByBrowser(asAsked, "admin@example.com");
+        const hint = { login_hint: "admin@example.com", scope: "openid email" };
+        expect(visits.slice(1)).toMatchObject([hint, { ...hint, prompt: "login" }]);
+        expect(await signInByBrowser(asAsked, "admin@example.com")).toMatchObject({ isReused: true });
+    });
+
+    test("refuses another user who signs in at the form", async () => {
+        expect(await refusalOf(signInByBrowser(issueToken, "admin"), "answer")).toContain(
+            'signed in "ada", not "admin"',
+        );
+        expect([visits.length, session.state]).toEqual([1, undefined]);
+    });
+
+    test.each([
+        ["has the device flow", true, undefined, "compare the code: AB-CD"],
+        ["refuses the device flow", false, undefined, "ssh -L"],
+        ["is not to use the device flow", true, "browser", "ssh -L"],
+    ] as const)(
+        "without a browser, says what to do at a provider that %s",
+        async (...[, isAllowed, flow, advice]) => {
+            const issuer = provider.urls.adfs;
+            provider.settings.pages = ({ method }) => {
+                if (method === "GET")
+                    return json({
+                        issuer,
+                        authorization_endpoint: issuer,
+                        device_authorization_endpoint: issuer,
+                    });
+                const codes = {
+                    device_code: "d",
+                    user_code: "AB-CD",
+                    verification_uri: issuer,
+                    expires_in: 60,
+                };
+                return isAllowed ? json(codes) : json({ error: "unauthorized_client" }, 400);
+            };
+            const leaving = new AbortController();
+            const person = personWith();
+            const show = (line: string) => {
+                leaving.abort(new Error("The user has read it."));
+                return person.show(line);
+            };
+            const oidc = createOidcProvider(
+                { issuer: new URL(issuer), clientId: "aws", flow },
+                provider,
+                () => Promise.resolve(false),
+            );
+            await expect(oidc.signIn({ ...person, show }, leaving.signal)).rejects.toThrow("has read it");
+            expect(person.shown.join()).toContain(advice);
+        },
+    );
+
     /** Signs in with neither a terminal nor a browser. */
-    function signInUnattended(settings: { flow: "browser" | "device"; port?: number }, network = provider) {
+    function signInUnattended(
+        settings: { flow: "browser" | "device" | undefined; port?: number },
+        network = provider,
+    ) {
         const issuer = provider.urls.adfs;
         provider.settings.pages = ({ method }) =>
             json(
@@ -263,8 +374,8 @@ describe("OpenID Connect", () => {
         );
     }
 
-    test.each(["browser", "device"] as const)(
-        "does not wait for a %s that nobody was told of",
+    test.each(["browser", "device", undefined] as const)(
+        "with the flow %s, does not wait for a sign-in that nobody was told of",
         async (flow) => {
             expect(await refusalOf(signInUnattended({ flow }), "noTerminal")).toContain("where to sign in");
         },

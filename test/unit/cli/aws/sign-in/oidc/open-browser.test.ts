@@ -8,6 +8,9 @@ const WINDOWS = ["rundll32.exe", "url.dll,FileProtocolHandler", URL];
 test.each<[NodeJS.Platform, Record<string, string>, string[][]]>([
     ["darwin", {}, [["open", URL]]],
     ["win32", {}, [WINDOWS]],
+    ["darwin", { SSH_CONNECTION: "set" }, []],
+    ["win32", { SSH_CONNECTION: "set", BROWSER: "code" }, [["code", URL]]],
+    ["linux", { SSH_CONNECTION: "set", DISPLAY: "localhost:10" }, [["xdg-open", URL]]],
     ["linux", { DISPLAY: ":0" }, [["xdg-open", URL]]],
     ["linux", { WAYLAND_DISPLAY: "wayland-0" }, [["xdg-open", URL]]],
     ["linux", { BROWSER: "", DISPLAY: "" }, []],
