@@ -23,7 +23,7 @@ export function emulateCloudHsmCommand(): Command {
     const command = new Command("cloudhsm-cli")
         .summary("AWS CloudHSM CLI: users, quorum and tokens")
         .description(
-            "Create an emulated AWS CloudHSM cluster in a folder, and a cloudhsm-cli for it. It has users, quorum and tokens, but stores no keys. " +
+            "Create an emulated AWS CloudHSM cluster in a folder, and a cloudhsm-cli for it. It has users, quorum and tokens, but no key material. " +
                 "It follows AWS's user guide, and has never been compared with a real cluster.",
         )
         .requiredOption("--directory <folder>", "folder of the cluster; an existing cluster is changed")

@@ -5,6 +5,7 @@ import { readFileText } from "../../provider/shared/input/file-text";
 import type { SessionUser } from "./approvals";
 import { REFUSAL } from "./undocumented";
 import { listHsms } from "./hsms";
+import * as keys from "./keys";
 import * as quorum from "./quorum";
 import { refuse } from "./refusal";
 import { type Cluster, ADMIN_SERVICES, type AdminService, type Role } from "./state";
@@ -137,6 +138,24 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
             return updateCluster(client.folder, (cluster) => users.registerKey(cluster, caller, key, token));
         },
     },
+    "key generate-symmetric aes": {
+        description: "Generate an AES key",
+        flags: { label: required, "key-length-bytes": { isRequired: true, values: ["16", "24", "32"] } },
+        run: (client, { label = "" }) =>
+            updateCluster(client.folder, (cluster) => keys.createKey(cluster, requireLogin(client), label)),
+    },
+    "key list": {
+        description: "List the keys of the current user",
+        flags: {},
+        run: (client) =>
+            updateCluster(client.folder, (cluster) => keys.listKeys(cluster, requireLogin(client))),
+    },
+    "key delete": {
+        description: "Delete a key in the HSM cluster",
+        flags: { filter: required },
+        run: (client, { filter = "" }) =>
+            updateCluster(client.folder, (cluster) => keys.deleteKey(cluster, requireLogin(client), filter)),
+    },
     "quorum token-sign generate": {
         description: "Generate a token",
         flags: {
@@ -205,7 +224,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
         description: "Set the timeout duration in seconds for token validity",
         flags: { generated: { isRequired: true, values: /^\d{1,10}$/ } },
         run: (client, { generated }) => {
-            requireLogin(client);
+            users.requireAdmin(requireLogin(client));
             return updateCluster(client.folder, (cluster) => {
                 cluster.tokenSeconds = Number(generated);
                 return listTimeouts(cluster);

@@ -92,6 +92,8 @@ export function setQuorumValue(
     const consumeToken = verifyApprovals(cluster, "quorum", caller, signedTokenJson);
     const adminCount = cluster.users.filter(({ role }) => role === "admin").length;
     if (value < 1 || value > Math.min(8, adminCount)) refuse("Invalid quorum value provided.");
+    const { user, quorum } = cluster.quorumValues;
+    if (service === "user" && quorum > 1 && value > Math.max(user, quorum)) refuse(REFUSAL.aboveQuorum);
     cluster.quorumValues[service] = value;
     consumeToken();
     // AWS's guide and its command reference capitalize this message differently.

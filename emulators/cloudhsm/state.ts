@@ -19,6 +19,8 @@ const userSchema = z.object({
     /** The public key that verifies the user's approvals, in PEM. */
     quorumKey: z.string().optional(),
     hasMfa: z.boolean().optional(),
+    /** The labels of the keys that the user owns. There is no key material. */
+    keys: z.array(z.string()).optional(),
 });
 export type User = z.output<typeof userSchema>;
 

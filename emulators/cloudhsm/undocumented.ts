@@ -15,6 +15,10 @@ export const REFUSAL = {
     noSuchUser: "The user does not exist",
     userExists: "The user already exists",
     userLoggedIn: "The user is currently logged in",
+    ownsKeys: "The user owns keys",
+    tooManyUsers: "The cluster has the maximum number of users",
+    noSuchKey: "The filter does not match exactly one key of this user",
+    aboveQuorum: "The quorum value of the user service cannot exceed that of the quorum service",
     badUsername: "Invalid username: up to 31 letters, digits and underscores",
     badPassword: "Invalid password: 8 to 32 characters",
     passwordMismatch: "The passwords do not match",
@@ -22,7 +26,7 @@ export const REFUSAL = {
     notActivated: "The cluster is not activated",
     quorumDisabled: "The quorum value of this service must be greater than 1 to generate a token",
     tokenExists: "A token of this user for this service is already active",
-    keyServicesUnsupported: "This emulated cluster holds no keys, so it has no tokens for key services",
+    keyServicesUnsupported: "This emulated cluster has no tokens for key services",
     badTokenFile: "Invalid token file",
     badPublicKey: "Invalid public key: PEM of an RSA key of 2048 bits is needed",
     fileError: "Unable to read or write the file",
@@ -51,7 +55,7 @@ export const FAILURE_EXIT_CODE = 1;
 /*
  * Guesses that have no constant:
  * - Tokens for admin commands use format version 2, which the guide shows only for tokens about keys.
- * - Name and role together identify a user. A signature without a role is an admin's.
+ * - A name has one role, as the guide's page on inconsistent users suggests. A signature without a role is an admin's.
  * - Several users may register the same key, and each user's signature counts.
  * - A locked-out user can still approve, since only the registered key is checked.
  * - A quorum value can be set back to 1, which disables the service's quorum.
@@ -60,8 +64,11 @@ export const FAILURE_EXIT_CODE = 1;
  * - Crypto users change their own passwords without approvals, since only admins can get "user" tokens.
  * - A registration token is valid for 600 seconds in any session of its user, and covers at most three HSMs.
  * - MFA is enabled only by an emulator option, and a user with MFA cannot log in.
- * - Removing MFA keeps the user's quorum key, and succeeds even if the user had no MFA.
+ * - Removing MFA succeeds even if the user had no MFA.
+ * - The guide says to raise "quorum" before "user". The other order is refused once "quorum" is above 1.
+ * - AWS's appliance user counts towards the maximum of users.
+ * - Locking a user out leaves their sessions open.
  * - Tokens are deleted with their session. With the option `keepsTokens`, they stay and block new tokens.
- * - While a user is logged in, only that user can change their password.
+ * - While a user is logged in, only their sole session can change their password or remove their MFA.
  * - A syntax error is reported as plain text, not as JSON.
  */

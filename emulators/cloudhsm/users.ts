@@ -9,6 +9,8 @@ import { refuse } from "./refusal";
 import { findUser, isSameUser, type Cluster, type Role, type User } from "./state";
 import { parseTokenFile } from "./tokens";
 
+const MAX_USERS = 1_024;
+
 /** The name and role that identify a user in a command. */
 export interface UserIdentity {
     readonly username: string;
@@ -66,7 +68,8 @@ export function createUser(
     const username = requestedName.toLowerCase();
     const consumeToken = verifyApprovals(cluster, "user", caller, approval);
     if (!/^[a-z0-9_]{1,31}$/.test(username)) refuse(REFUSAL.badUsername);
-    if (findUser(cluster, { username, role }) !== undefined) refuse(REFUSAL.userExists);
+    if (cluster.users.some((user) => user.username === username)) refuse(REFUSAL.userExists);
+    if (cluster.users.length >= MAX_USERS) refuse(REFUSAL.tooManyUsers);
     cluster.users.push({ username, role, password: hashPassword(password), wrongPasswords: 0 });
     consumeToken();
     return { username, role };
@@ -82,6 +85,7 @@ export function deleteUser(
     const consumeToken = verifyApprovals(cluster, "user", caller, approval);
     const user = findUser(cluster, identity) ?? refuse(REFUSAL.noSuchUser);
     if (cluster.sessions.some((session) => isSameUser(session, user))) refuse(REFUSAL.userLoggedIn);
+    if ((user.keys ?? []).length > 0) refuse(REFUSAL.ownsKeys);
     cluster.users = cluster.users.filter((candidate) => candidate !== user);
     consumeToken();
     return { username: user.username, role: user.role };
@@ -89,7 +93,7 @@ export function deleteUser(
 
 /**
  * Changes the password and unlocks the user. With `removesMfa`, also turns off the user's MFA, because the command that
- * removes MFA sets a new password too.
+ * removes MFA sets a new password too. Either way, a user with MFA loses their quorum key.
  */
 export function changePassword(
     cluster: Cluster,
@@ -109,6 +113,7 @@ export function changePassword(
     if (otherSessions.some((session) => isSameUser(session, user))) refuse(REFUSAL.userLoggedIn);
     user.password = hashPassword(password);
     user.wrongPasswords = 0;
+    if (user.hasMfa === true) user.quorumKey = undefined;
     if (removesMfa) user.hasMfa = false;
     consumeToken();
     return { username: user.username, role: user.role };

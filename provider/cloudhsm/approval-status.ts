@@ -52,24 +52,18 @@ export function describeApprovalStatus(proposed: ProposedOperation, now: Date): 
             text: `${prefix}: an update will refuse the manifest. ${violation.problem} ${violation.remedy}${renewalHint}`,
         };
     }
-    const {
-        approved,
-        remaining: pendingApprovers,
-        needed: requiredCount,
-        isApproved,
-        ignored,
-    } = tallyApprovals(manifest, approvals, policy);
-    const summary = `${prefix}: the manifest ${digest} has ${formatTally(approved, requiredCount, "approvals")}`;
+    const { approved, remaining, needed, isApproved, ignored } = tallyApprovals(manifest, approvals, policy);
+    const summary = `${prefix}: the manifest ${digest} has ${formatTally(approved, needed, "approvals")}`;
     const ignoredNotes = ignored.map(({ reason }) => ` A signature was ignored: ${reason}.`).join("");
     if (isApproved) {
         return {
             level: "info",
-            text: `${summary}. An update waits up to ten minutes for ${requiredCount} approvers to sign the update's quorum token with \`portcullis approve --watch\`.${ignoredNotes}`,
+            text: `${summary}. An update waits up to ten minutes for ${needed} approvers to sign the update's quorum token with \`portcullis approve --watch\`.${ignoredNotes}`,
         };
     }
     return {
         level: "warn",
-        text: `${summary}; still missing: ${requiredCount - approved.length} of ${pendingApprovers.join(", ")}. Until they approve, an update refuses the operation. Each of them must run: portcullis approve ${shellQuote(path)} --policy quorum.json --key KEY${ignoredNotes}`,
+        text: `${summary}; still missing: ${needed - approved.length} of ${remaining.join(", ")}. Until they approve, an update refuses the operation. Each of them must run: portcullis approve ${shellQuote(path)} --policy quorum.json --key KEY${ignoredNotes}`,
     };
 }
 

@@ -128,15 +128,8 @@ export function toApprovedRequest(
     completedManifests: readonly string[],
 ): ApprovedRequest {
     if (manifest === undefined) throw missingManifestError();
-    return {
-        manifest: readManifest(manifest),
-        approvals,
-        policy,
-        cluster,
-        requester,
-        operation,
-        completedManifests,
-    };
+    const declared = { approvals, policy, cluster, requester, operation };
+    return { ...declared, manifest: readManifest(manifest), completedManifests };
 }
 
 /** @param checkCluster runs before the login, and throws if the CLI reaches the wrong cluster */

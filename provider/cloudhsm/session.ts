@@ -52,7 +52,7 @@ export interface HsmSession {
      */
     readonly run: (
         operation: HsmOperation,
-        options: { readonly approval?: string; readonly password?: string },
+        options: { readonly approval?: string | undefined; readonly password?: string | undefined },
     ) => Promise<void>;
     /** Registers the logged-in user's public key (PEM). `sign` signs a digest with the matching private key. */
     readonly registerKey: (

@@ -133,7 +133,7 @@ async function confirmAndSign(agent: Agent, review: TokenReview): Promise<void> 
     // Deviations are differences from AWS's documented tokens. The approver allowed these with --accept.
     const deviationNotes = formatDeviations(findDeviations(posted.token, { service, now }));
     try {
-        const acceptedPolicy = await requireAcceptedPolicy(
+        const savePolicy = await requireAcceptedPolicy(
             manifest.cluster,
             policy,
             flags,
@@ -147,7 +147,7 @@ async function confirmAndSign(agent: Agent, review: TokenReview): Promise<void> 
             reportViolations(agent, posted, violations);
             if (violations.length > 0) return;
         }
-        await acceptedPolicy.save();
+        await savePolicy();
         const refusal = await enforceTokenLimit(posted.manifest, posted.token, flags);
         if (refusal !== undefined) {
             reportRefusal(agent, posted, "token-limit", `${refusal.problem} ${refusal.remedy}`);

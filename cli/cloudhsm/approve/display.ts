@@ -74,14 +74,6 @@ export const NO_MANIFEST_WARNING =
     "A token does not say which operation it is for: with enough signatures, its requester can run any one " +
     "operation that needs approval. --manifest shows which operation was approved.\n";
 
-export function listRegistrationFacts(username: string, keyId: string): Facts {
-    return [
-        ["operation", "register your key, so that you can approve operations"],
-        ["administrator", username],
-        ["your key", keyId],
-    ];
-}
-
 function formatNames(names: readonly string[]): string {
     return names.length === 0 ? "nobody" : names.join(", ");
 }

@@ -79,13 +79,13 @@ async function signWithSshKey(request: ApprovalRequest, key: string): Promise<st
 async function confirmApproval(request: ApprovalRequest, approver: string | undefined): Promise<void> {
     const { manifest, tally, context, flags } = request;
     checkApproval(request, approver ?? "");
-    const acceptedPolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
+    const savePolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
     const approverFacts = approver === undefined ? [] : [["you are", approver] as const];
     const facts = [...listManifestFacts(manifest, tally, context.now), ...approverFacts];
     const warnings = `${formatOperationWarning(manifest, context.policy)}${formatExtraApprovalWarning(tally)}`;
     printMessage(`About to approve:\n${formatFacts(facts)}${warnings}`);
     await confirmSigning(flags.yes === true);
-    await acceptedPolicy.save();
+    await savePolicy();
 }
 
 function checkApproval({ manifest, tally, context, flags }: ApprovalRequest, approver: string): void {

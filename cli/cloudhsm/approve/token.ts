@@ -30,7 +30,6 @@ import {
     formatDeviations,
     listManifestFacts,
     formatOperationWarning,
-    listRegistrationFacts,
     listTokenFacts,
 } from "./display";
 import { loadApproverKey, loadSigningContext, type ApproveFlags } from "./flags";
@@ -67,7 +66,7 @@ async function signForManifest(
     const { signer, approver } = await loadApproverKey(flags, context);
     if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError();
     throwOnViolations(validateTokenSigning(token, manifest, approvals, approver, context), REFUSAL_MESSAGE);
-    const acceptedPolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
+    const savePolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
     const tally = tallyApprovals(manifest, approvals, context.policy);
     const facts = [...listManifestFacts(manifest, tally, context.now), ...listTokenFacts(token, context)];
     const { service } = getTraits(manifest.operation);
@@ -75,7 +74,7 @@ async function signForManifest(
     const warning = formatOperationWarning(manifest, context.policy) + formatDeviations(deviations);
     printMessage(`About to sign a token for:\n${formatFacts([...facts, ["you are", approver]])}${warning}`);
     await confirmSigning(flags.yes === true);
-    await acceptedPolicy.save();
+    await savePolicy();
     const refusal = await enforceTokenLimit(manifestDigest(manifest), token, flags);
     if (refusal !== undefined) {
         throw invalidFlagError("--tokens", `Nothing was signed: ${refusal.problem}`, refusal.remedy);
@@ -124,7 +123,11 @@ async function signRegistration(path: string, file: RegistrationToken, flags: Ap
     const signer = await openSigner(flags, true);
     if (!isApproverKey(signer.publicKey)) throw wrongKeyError();
     throwOnViolations(validateRegistration(file, approver, flags.accept), REFUSAL_MESSAGE);
-    const facts = listRegistrationFacts(approver, getKeyId(signer.publicKey));
+    const facts = [
+        ["operation", "register your key, so that you can approve operations"],
+        ["administrator", approver],
+        ["your key", getKeyId(signer.publicKey)],
+    ] as const;
     const deviations = file.tokens.flatMap(({ approvalData }) => findDataDeviations(approvalData));
     printMessage(`About to sign a token to:\n${formatFacts(facts)}${formatDeviations(deviations)}`);
     await confirmSigning(flags.yes === true);

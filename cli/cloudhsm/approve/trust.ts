@@ -8,29 +8,25 @@ import { shouldPrompt, type ApproveFlags } from "./flags";
 import { DEFAULT_RECORD_PATH, readAcceptedPolicies, recordPolicy } from "./record";
 import { printMessage } from "./print";
 
-/** An accepted policy. Call `save` to record it once the approver decides to sign. */
-export interface AcceptedPolicy {
-    readonly save: () => Promise<void>;
-}
-
 /**
  * Ensures that the approver accepts the policy for this cluster, or throws `InvalidInput` with the changes. No
  * confirmation is needed if the policy is already recorded for the cluster, or is the approver's first for any cluster.
  * Otherwise the approver must type "trust", or pass the policy's digest in --trust-policy.
  * @param startupDigest the policy's digest when the command started; a first policy that differs needs confirmation
+ * @returns a function that records the policy; call it once the approver decides to sign
  */
 export async function requireAcceptedPolicy(
     cluster: string,
     policy: ApprovalPolicy,
     flags: ApproveFlags,
     startupDigest?: string,
-): Promise<AcceptedPolicy> {
+): Promise<() => Promise<void>> {
     const recordPath = flags.record ?? DEFAULT_RECORD_PATH;
     const acceptedPolicies = await readAcceptedPolicies(recordPath);
     const previous = acceptedPolicies.get(cluster);
     const previousDigest = previous === undefined ? undefined : policyDigest(previous);
     const digest = policyDigest(policy);
-    if (previousDigest === digest) return { save: () => Promise.resolve() };
+    if (previousDigest === digest) return () => Promise.resolve();
     const notice = buildNotice(cluster, policy, acceptedPolicies, startupDigest);
     const isAcceptedByFlag = flags.trustPolicy === digest;
     // A --trust-policy with another digest is always refused, even if the policy needs no confirmation.
@@ -45,7 +41,7 @@ export async function requireAcceptedPolicy(
         ["policy", digest],
     ]);
     printMessage(`By signing, you accept this policy for ${cluster}:\n${summary}`);
-    return { save: () => recordPolicy(recordPath, cluster, policy, previousDigest) };
+    return () => recordPolicy(recordPath, cluster, policy, previousDigest);
 }
 
 /** Describes what the approver has to confirm. Returns undefined if this is their first policy for any cluster. */

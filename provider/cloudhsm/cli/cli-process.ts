@@ -61,8 +61,13 @@ export class CliProcess {
         }
     }
 
-    /** Runs a command and returns the response's `data`. Errors quote `purpose`. `password` answers any prompt. */
-    public runCommand(purpose: string, words: readonly string[], password = ""): Promise<unknown> {
+    /** Runs a command and returns the response's `data`. `password` answers any prompt. The other texts are for errors. */
+    public runCommand(
+        purpose: string,
+        words: readonly string[],
+        password = "",
+        conditions?: string,
+    ): Promise<unknown> {
         return this.#queue.run(async () => {
             // Reject characters that could inject a second command.
             const unsafeWord = words.find((word) => !/^[\w./:@+,=~-]+$/.test(word));
@@ -71,7 +76,7 @@ export class CliProcess {
             const response = parseResponse(await this.#sendLine(purpose, words.join(" "), password));
             if (response === undefined) throw unknownResponseError(purpose);
             if (response.error_code === 0) return response.data;
-            throw hsmRefusalError(purpose, formatReason(response.data, this.#passwords));
+            throw hsmRefusalError(purpose, formatReason(response.data, this.#passwords), conditions);
         });
     }
 

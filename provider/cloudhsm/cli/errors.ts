@@ -2,11 +2,10 @@
 import { PortcullisError } from "../../shared/errors";
 import { sanitizeLine } from "../../shared/text/one-line";
 
-/**
- * The remedy for each error text of the CLI. The first match wins, so the general patterns come last. The specific
- * patterns match texts that were observed or are documented.
- */
-const REMEDIES: readonly (readonly [text: RegExp, remedy: string])[] = [
+type Remedies = readonly (readonly [text: RegExp, remedy: string])[];
+
+/** The remedies for error texts of the CLI that were observed or are documented. */
+const REMEDIES: Remedies = [
     [
         /quorum approval is required/i,
         "Have the operation approved by as many admins as its quorum requires, and run it with their signatures.",
@@ -23,6 +22,10 @@ const REMEDIES: readonly (readonly [text: RegExp, remedy: string])[] = [
         "Sign the registration token with the private key that belongs to the public key you register.",
     ],
     [/invalid quorum value/i, "Choose a value from 2 to 8, but not more than the cluster has admins."],
+];
+
+/** Words that suggest why a login has failed. The first match wins. */
+const LOGIN_REMEDIES: Remedies = [
     [
         /activat/i,
         "Activate the cluster with `cluster activate` in `cloudhsm-cli interactive`. This sets the password of its first admin.",
@@ -41,18 +44,20 @@ const REMEDIES: readonly (readonly [text: RegExp, remedy: string])[] = [
 /** Appended to errors that omit the CLI's output, since a bug report needs that output. */
 const TRANSCRIPT_HINT = "To see the CLI's output, set `transcript` in the settings to a file.";
 
-/** Reports that the HSMs refused an action (`purpose`, such as "list its users"). `text` is the CLI's reason. */
-export function hsmRefusalError(purpose: string, text: string): PortcullisError {
-    const [, remedy] = REMEDIES.find(([pattern]) => pattern.test(text)) ?? [];
-    const problem = `CloudHSM refused to ${purpose}: "${text}".`;
-    const code = "ServiceError";
-    if (remedy !== undefined)
-        return new PortcullisError({ code, problem: `${problem} Nothing has changed.`, remedy });
-    // The error is not recognised, so do not claim that nothing changed: the command may have reached some HSMs.
+/**
+ * Reports that the HSMs refused an action (`purpose`, such as "list its users"). `text` is the CLI's reason. AWS does
+ * not document the texts for unmet `conditions`, so any unknown text is answered with them.
+ */
+export function hsmRefusalError(purpose: string, text: string, conditions?: string): PortcullisError {
+    const remedies = conditions === undefined ? [...REMEDIES, ...LOGIN_REMEDIES] : REMEDIES;
+    const [, remedy] = remedies.find(([pattern]) => pattern.test(text)) ?? [];
     return new PortcullisError({
-        code,
-        problem,
-        remedy: "Check with `user list` that all HSMs agree, look up the message in the AWS CloudHSM user guide, and run it again.",
+        code: "ServiceError",
+        // After an unknown error, the command may have reached some HSMs.
+        problem: `CloudHSM refused to ${purpose}: "${text}".${remedy === undefined ? "" : " Nothing has changed."}`,
+        remedy:
+            remedy ??
+            `${conditions ?? "Look up the message in the AWS CloudHSM user guide."} Check with \`user list\` that all HSMs agree, and run it again.`,
     });
 }
 

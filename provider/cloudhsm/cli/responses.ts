@@ -101,10 +101,6 @@ export function parseTokenLifetime(data: unknown): number | undefined {
 
 const hsmsSchema = z.object({ hsms: z.array(z.looseObject({ "serial-number": z.string() })) });
 
-export function parseHsmCount(data: unknown): number | undefined {
-    return hsmsSchema.safeParse(data).data?.hsms.length;
-}
-
 /** Returns the HSMs' serial numbers, sorted. */
 export function parseSerials(data: unknown): readonly string[] | undefined {
     const hsms = hsmsSchema.safeParse(data).data?.hsms;

@@ -1,20 +1,14 @@
 /** Runs CloudHSM commands in one CLI process, because a quorum token is only valid in the session that generated it. */
 import { writeFile } from "node:fs/promises";
 import { readFileTextAsync } from "../../shared/input/file-text";
+import { describeConditions } from "../operation/conditions";
 import type { HsmOperation, QuorumService } from "../operation/operation";
 import { getTraits } from "../operation/traits";
 import { DEFAULT_CLI_PATH } from "../names";
 import type { AnonymousSession, HsmLogin, HsmSession } from "../session";
 import { findContradictions, DEFAULT_TOKEN_LIFETIME_MS } from "../token/token-check";
 import { readTokenFile, withRegistrationSignatures } from "../token/token-file";
-import {
-    parseHsmCount,
-    parseQuorumValues,
-    parseSerials,
-    parseTokenLifetime,
-    parseUsername,
-    parseUsers,
-} from "./responses";
+import { parseQuorumValues, parseSerials, parseTokenLifetime, parseUsername, parseUsers } from "./responses";
 import { CliProcess } from "./cli-process";
 import { unknownResponseError, missingPasswordError } from "./errors";
 
@@ -50,9 +44,10 @@ export async function openSession(options: CliOptions & { login: HsmLogin }): Pr
 export async function openAnonymousSession(options: CliOptions): Promise<AnonymousSession> {
     const cli = await startCli(options);
     const { users, quorumValues, close } = createSession(cli, "");
-    const serials = () => query(cli, "list its HSMs", ["cluster", "hsm-info"], parseSerials);
-    return { users, quorumValues, serials, close };
+    return { users, quorumValues, serials: () => listSerials(cli), close };
 }
+
+const listSerials = (cli: CliCommands) => query(cli, "list its HSMs", ["cluster", "hsm-info"], parseSerials);
 
 function startCli(options: CliOptions): Promise<CliProcess> {
     const { command = [DEFAULT_CLI_PATH], clusterId, timeoutMs = 60_000, transcript } = options;
@@ -68,7 +63,7 @@ export function createSession(cli: CliCommands, username: string): HsmSession {
             const words = ["quorum", "token-sign", "list-quorum-values"];
             return query(cli, "list its quorum values", words, parseQuorumValues);
         },
-        countHsms: () => query(cli, "list its HSMs", ["cluster", "hsm-info"], parseHsmCount),
+        countHsms: async () => (await listSerials(cli)).length,
         tokenLifetimeMs: () => readTokenLifetime(cli),
         generateToken: (service) => generateToken(cli, service),
         deleteTokens: async () => {
@@ -116,12 +111,11 @@ async function runOperation(
     const { command, setsPasswordOf } = getTraits(operation);
     const { purpose, words } = command;
     if (setsPasswordOf !== undefined && (password ?? "") === "") throw missingPasswordError(purpose);
-    if (approval === undefined) await cli.runCommand(purpose, words, password);
-    else
-        await cli.withTempFile(async (file) => {
-            await writeFile(file, approval, { mode: 0o600 });
-            await cli.runCommand(purpose, [...words, "--approval", file], password);
-        });
+    await cli.withTempFile(async (file) => {
+        if (approval !== undefined) await writeFile(file, approval, { mode: 0o600 });
+        const flags = approval === undefined ? [] : ["--approval", file];
+        await cli.runCommand(purpose, [...words, ...flags], password, describeConditions(operation));
+    });
 }
 
 async function registerKey(

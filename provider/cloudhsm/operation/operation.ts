@@ -1,8 +1,8 @@
 /**
  * Defines the CloudHSM operations that need a quorum. They contain no secrets: passwords are supplied at run time.
  *
- * To add an operation, describe it in `traits.ts` and emulate it in `emulators/cloudhsm/commands.ts`. The lock-out
- * check (`quorum/lockout.ts`) relies on the traits' `predictState`, which must show any removed approver or key.
+ * To add an operation, describe it in `traits.ts` and `conditions.ts`, and emulate it in `emulators/cloudhsm/`. The
+ * lock-out check (`quorum/lockout.ts`) relies on the traits' `predictState`, which must show any removed approver.
  */
 
 /** A category of operations. CloudHSM requires a separate number of approvals for each. */

@@ -1,6 +1,7 @@
 /** Says what else follows from a CloudHSM operation, for those who propose, review and approve it. */
 import { isSameUser } from "../names";
 import type { Violation } from "../violations";
+import { describeConditions } from "./conditions";
 import type { HsmOperation } from "./operation";
 import { getTraits } from "./traits";
 
@@ -10,13 +11,15 @@ interface Request {
 }
 
 export function listSideEffects(request: Request): readonly string[] {
-    const { warning, setsPasswordOf } = getTraits(request.operation);
-    if (!isOnRequester(request)) return warning === undefined ? [] : [warning];
-    if (setsPasswordOf === undefined)
-        return findSelfDeletion(request).map(({ problem, remedy }) => `${problem} ${remedy}`);
-    return [
-        `Pulumi logs in as ${request.requester}, so deploy this operation alone. Then set \`password\` to the new password in every settings file that PORTCULLIS_CLOUDHSM names: five logins with the old one lock ${request.requester} out.`,
-    ];
+    const { operation, requester } = request;
+    const [refusal] = findSelfDeletion(request);
+    if (refusal !== undefined) return [`${refusal.problem} ${refusal.remedy}`];
+    const { warning, setsPasswordOf } = getTraits(operation);
+    const effect =
+        setsPasswordOf !== undefined && isOnRequester(request)
+            ? `Pulumi logs in as ${requester}, so deploy this operation alone. Then set \`password\` to the new password in every settings file that PORTCULLIS_CLOUDHSM names: five logins with the old one lock ${requester} out.`
+            : warning;
+    return [describeConditions(operation), effect].filter((line) => line !== undefined);
 }
 
 export function findSelfDeletion(request: Request): readonly Violation[] {

@@ -4,8 +4,6 @@ import type { OperationFlag, OperationTraits } from "./operation-traits";
 import { QUORUM_VALUE_FLAG, getQuorumValueTraits } from "./quorum-value-operation";
 import { getUserFlag, getUserTraits } from "./user-operations";
 
-export type { OperationFlag, OperationTraits };
-
 export function getTraits(operation: HsmOperation): OperationTraits {
     return operation.action === "setQuorumValue" ? getQuorumValueTraits(operation) : getUserTraits(operation);
 }

@@ -47,7 +47,7 @@ const ACTIONS: Readonly<Record<UserOperation["action"], ActionDefinition>> = {
         describe: (user, role) => `delete ${user} (${role})`,
         warnings: {
             "crypto-user": (user) =>
-                `A key under quorum that needs the approval of ${user} may become unusable for good. Portcullis cannot see keys: have their owners share them with a successor first.`,
+                `A key under quorum that needs the approval of ${user} may become unusable for good. Have its owner share it with a successor first.`,
         },
         words: ["delete"],
         purpose: "delete the user",
@@ -116,5 +116,5 @@ function existsOnAllHsms(entries: readonly HsmUser[]): boolean {
 }
 
 function formatPasswordWarning(user: string): string {
-    return `The requester will know the password of ${user}, and can then register another key for them and approve in their name.`;
+    return `The requester will know the password of ${user}, and can then register another key for them and approve in their name. If ${user} has a second factor, AWS removes their quorum key, and they must register it again.`;
 }

@@ -37,16 +37,14 @@ export function listManualSteps(plan: QuorumPlan, context: StepContext): readonl
     // The approvers in `notAdmin` have yet to be created as administrators, and will then need a key too.
     const keyless = [...blockedApprovers.noKey, ...blockedApprovers.notAdmin];
     const unverified = context.unverified.filter((name) => !keyless.some((other) => isSameUser(other, name)));
+    const hint = `to the file of ${username}'s private key, in the settings file that ${SETTINGS_FILE_VARIABLE} names. The next update registers the key.`;
+    const describeOwnKey = (names: readonly string[], problem: string) =>
+        names.filter(isCurrentUser).map((name) => `${name} has ${problem} Set \`quorumKeyFile\` ${hint}`);
+    const unknownKey =
+        "a registered key, but the HSMs do not show which one. The registered key may differ from the key in the policy.";
     return [
-        ...keyless
-            .filter(isCurrentUser)
-            .map((name) => `${name} has no registered key. ${formatKeyFileHint(name)}`),
-        ...unverified
-            .filter(isCurrentUser)
-            .map(
-                (name) =>
-                    `${name} has a registered key, but the HSMs do not show which one. The registered key may differ from the key in the policy. ${formatKeyFileHint(name)}`,
-            ),
+        ...describeOwnKey(keyless, "no registered key."),
+        ...describeOwnKey(unverified, unknownKey),
         ...listUserCreationSteps(blockedApprovers.notAdmin, context),
         ...describeUsers(
             blockedApprovers.missingOnSomeHsms,
@@ -70,10 +68,6 @@ export function listManualSteps(plan: QuorumPlan, context: StepContext): readonl
         ),
         ...listQuorumValueSteps(changesToApprove, context),
     ];
-}
-
-function formatKeyFileHint(name: string): string {
-    return `Set \`quorumKeyFile\` to the file of ${name}'s private key, in the settings file that ${SETTINGS_FILE_VARIABLE} names. The next update registers the key.`;
 }
 
 function listUserCreationSteps(missing: readonly string[], context: StepContext): readonly string[] {

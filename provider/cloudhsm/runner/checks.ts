@@ -11,7 +11,9 @@ import { listAvailableApprovers, findLockouts } from "../quorum/lockout";
 import { manifestDigest, type Manifest } from "../manifest/manifest";
 import { validateManifest, MISMATCH_KINDS } from "../manifest/manifest-check";
 import { isSameUser } from "../names";
+import { findObstacles } from "../operation/conditions";
 import type { HsmOperation } from "../operation/operation";
+import { findSelfDeletion } from "../operation/side-effects";
 import { getTraits } from "../operation/traits";
 import { MIN_QUORUM, getRequiredApprovals, type ApprovalPolicy } from "../quorum/policy";
 import type { ClusterState, QuorumValues } from "../session";
@@ -80,18 +82,19 @@ export function checkManifestAndApprovals(
     });
 }
 
-/** Refuses an operation that would cause a lock-out, or whose result already exists without a ledger entry. */
+/** Refuses an operation that would cause a lock-out or fail, or whose result exists without a ledger entry. */
 export function checkOperationEffect(request: ApprovedRequest, liveCluster: LiveCluster): void {
     const { operation } = request.manifest;
     throwOnViolations(findLockouts(operation, liveCluster, request.policy), REFUSED, "Lockout");
     const { description, isApplied } = getTraits(operation);
-    if (isApplied?.(liveCluster) !== true) return;
-    throw new PortcullisError({
-        code: "AmbiguousMatch",
-        property: "operation",
-        problem: `The cluster already has the result of this operation (${description}), but the ledger has no record of it. Nothing was changed.`,
-        remedy: "Remove the operation from the program. If an earlier run of the operation was interrupted, restore the ledger that the earlier run wrote, and try again.",
-    });
+    if (isApplied?.(liveCluster) === true)
+        throw new PortcullisError({
+            code: "AmbiguousMatch",
+            property: "operation",
+            problem: `The cluster already has the result of this operation (${description}), but the ledger has no record of it. Nothing was changed.`,
+            remedy: "Remove the operation from the program. If an earlier run of the operation was interrupted, restore the ledger that the earlier run wrote, and try again.",
+        });
+    throwOnViolations([...findSelfDeletion(request), ...findObstacles(operation, liveCluster)], REFUSED);
 }
 
 /**

@@ -2,7 +2,7 @@
  * Executes an approved CloudHSM operation, verifies it, and records its start and outcome in the ledger (a log file).
  */
 import { PortcullisError } from "../../shared/errors";
-import type { LedgerEntry, LedgerEvent } from "../ledger/ledger";
+import type { LedgerEntry } from "../ledger/ledger";
 import { manifestDigest, type Manifest } from "../manifest/manifest";
 import { getTraits } from "../operation/traits";
 import { readClusterState } from "../session";
@@ -22,15 +22,17 @@ export async function executeOperation(
     deps: RunnerDeps,
     options: Parameters<RunnerSession["run"]>[1],
 ): Promise<LedgerEntry> {
-    const begunEntry = await deps.ledger.append(createBegunEvent(manifest, approvers, deps.now()));
+    const { nonce, cluster, requester, operation } = manifest;
+    const event = { manifest: manifestDigest(manifest), nonce, cluster, requester, operation, approvers };
+    const begunEntry = await deps.ledger.append({ ...event, event: "begun", at: deps.now().toISOString() });
     try {
-        await session.run(manifest.operation, options);
+        await session.run(operation, options);
     } catch (error) {
         return await resolveFailure(error, begunEntry, session, deps);
     }
     // The command reported success. If the cluster does not show the change, the outcome is unknown.
     const state = await readClusterState(session);
-    if (getTraits(manifest.operation).isApplied?.(state) === false) throw unknownOutcomeError(undefined);
+    if (getTraits(operation).isApplied?.(state) === false) throw unknownOutcomeError(undefined);
     return recordOutcome(begunEntry, true, deps);
 }
 
@@ -46,7 +48,8 @@ async function resolveFailure(
         // Only a password change has no `isApplied` check. It is verified by logging in with the new password.
         const isPasswordChange = getTraits(begunEntry.operation).isApplied === undefined;
         // If the HSMs refused the new password, skip that login: it would count as a failed login.
-        const skipCheck = isPasswordChange && isDefiniteFailure(error);
+        const skipCheck =
+            isPasswordChange && error instanceof PortcullisError && error.code !== "Unreachable";
         const isDone = !skipCheck && (await hasTakenEffect(begunEntry, session, deps));
         outcome = await recordOutcome(begunEntry, isDone, deps);
     } catch {
@@ -54,17 +57,6 @@ async function resolveFailure(
     }
     if (outcome.event === "done") return outcome;
     throw error;
-}
-
-function isDefiniteFailure(error: unknown): boolean {
-    return error instanceof PortcullisError && error.code !== "Unreachable";
-}
-
-function createBegunEvent(manifest: Manifest, approvers: readonly string[], now: Date): LedgerEvent {
-    const { nonce, cluster, requester, operation } = manifest;
-    const at = now.toISOString();
-    const digest = manifestDigest(manifest);
-    return { event: "begun", at, manifest: digest, nonce, cluster, requester, operation, approvers };
 }
 
 function unknownOutcomeError(cause: unknown): PortcullisError {

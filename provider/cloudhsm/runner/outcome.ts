@@ -18,12 +18,9 @@ export async function resolveInterrupted(
     const ledger = await deps.ledger.read();
     const interrupted = findUnresolvedEntry(ledger, cluster);
     if (interrupted === undefined) return ledger;
-    let isDone: boolean;
-    try {
-        isDone = await hasTakenEffect(interrupted, session, deps);
-    } catch (error) {
+    const isDone = await hasTakenEffect(interrupted, session, deps).catch((error: unknown) => {
         throw error instanceof PortcullisError ? interruptedRunError(interrupted, error) : error;
-    }
+    });
     await recordOutcome(interrupted, isDone, deps);
     return deps.ledger.read();
 }

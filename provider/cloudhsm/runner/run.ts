@@ -5,7 +5,6 @@
  */
 import { tallyApprovals } from "../manifest/approvals";
 import type { LedgerEntry } from "../ledger/ledger";
-import type { HsmOperation } from "../operation/operation";
 import { getTraits } from "../operation/traits";
 import { MIN_QUORUM } from "../quorum/policy";
 import { readClusterState } from "../session";
@@ -39,14 +38,23 @@ export async function runApprovedOperation(request: ApprovedRequest, deps: Runne
             inspectCluster(session, request, deps),
         );
         if (doneEntry !== undefined) return doneEntry;
-        const password = readNewPassword(request.operation, deps);
-        const execute = (signedToken?: SignedToken): Promise<LedgerEntry> =>
-            deps.withLock(RUN_LOCK, () =>
-                recheckAndExecute(session, request, deps, { signed: signedToken, password }),
-            );
+        const { manifest, approvals, policy } = request;
+        const { service, setsPasswordOf } = getTraits(manifest.operation);
+        // Read before approvers sign a token, so that a missing password does not waste their signatures.
+        const password = setsPasswordOf && deps.getNewPassword(setsPasswordOf.username);
+        const execute = (signed?: SignedToken): Promise<LedgerEntry> =>
+            deps.withLock(RUN_LOCK, async () => {
+                // Repeat all checks, because anything may have changed while waiting for signatures.
+                const current = await inspectCluster(session, request, deps);
+                if (current.doneEntry !== undefined) return current.doneEntry;
+                checkSignedToken(signed, request, current.liveCluster, deps.now());
+                const approvers = signed?.approvers ?? tallyApprovals(manifest, approvals, policy).approved;
+                const options = { approval: signed?.text, password };
+                return executeOperation(session, manifest, approvers, deps, options);
+            });
         // `values` holds the number of approvals that the HSMs require for each service (a group of commands). If the
         // operation's service has a quorum, approvers must sign a token that the HSMs issue.
-        const needsToken = (liveCluster.values[getTraits(request.operation).service] ?? 1) >= MIN_QUORUM;
+        const needsToken = (liveCluster.values[service] ?? 1) >= MIN_QUORUM;
         return needsToken
             ? await withSignedToken(session, request, liveCluster, deps, execute)
             : await execute();
@@ -70,34 +78,4 @@ async function inspectCluster(
     const doneEntry = findDoneEntry(request.manifest, ledger, liveCluster);
     if (doneEntry === undefined) checkOperationEffect(request, liveCluster);
     return { liveCluster, doneEntry };
-}
-
-/** Repeats all checks before executing, because anything may have changed while waiting for signatures. */
-async function recheckAndExecute(
-    session: RunnerSession,
-    request: ApprovedRequest,
-    deps: RunnerDeps,
-    {
-        signed: signedToken,
-        password,
-    }: { readonly signed: SignedToken | undefined; readonly password: string | undefined },
-): Promise<LedgerEntry> {
-    const { manifest, approvals, policy } = request;
-    const { doneEntry, liveCluster } = await inspectCluster(session, request, deps);
-    if (doneEntry !== undefined) return doneEntry;
-    checkSignedToken(signedToken, request, liveCluster, deps.now());
-    const approvers = signedToken?.approvers ?? tallyApprovals(manifest, approvals, policy).approved;
-    return executeOperation(session, manifest, approvers, deps, {
-        ...(signedToken !== undefined && { approval: signedToken.text }),
-        ...(password !== undefined && { password }),
-    });
-}
-
-/**
- * Reads the password that the operation sets, if any. It is read before approvers sign a token, so that a missing
- * password does not waste their signatures.
- */
-function readNewPassword(operation: HsmOperation, deps: RunnerDeps): string | undefined {
-    const { setsPasswordOf } = getTraits(operation);
-    return setsPasswordOf && deps.getNewPassword(setsPasswordOf.username);
 }

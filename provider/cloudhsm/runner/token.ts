@@ -54,11 +54,21 @@ export async function withSignedToken<T>(
             await exchange.postManifest(manifest, approvals);
             await exchange.postToken(manifest, tokenText);
             const unsigned = { text: tokenText, token, expiresAt, hsmCount: cluster.hsmCount };
-            return await use(await waitForSignatures(unsigned, request, cluster, deps, exchange));
+            return await waitForSignatures(unsigned, request, cluster, deps, exchange)
+                .then(use)
+                .catch((error: unknown) => explainSecondToken(error, expiresAt));
         } finally {
             await cleanUp(manifest, token, session, exchange);
         }
     });
+}
+
+/** Approvers sign one token for a manifest, so after any failure, running again is not enough. */
+function explainSecondToken(error: unknown, expiresAt: Date): never {
+    if (!(error instanceof PortcullisError)) throw error;
+    const { code, property, problem, cause } = error;
+    const remedy = `${error.remedy} Approvers who signed this token are asked before they sign another for this manifest. With \`--unattended\`, they must restart with \`--tokens 2\` (one more for each further attempt), and sign only after ${expiresAt.toISOString()}. A new manifest needs neither.`;
+    throw new PortcullisError({ code, ...(property !== undefined && { property }), problem, remedy, cause });
 }
 
 /** Generates a token. If the HSMs refuse, deletes any tokens left by earlier sessions and retries once. */
@@ -159,7 +169,7 @@ function tooFewSignaturesError(
         remedy:
             (remaining.length < missing
                 ? "Too few of the manifest's approvers can sign. Ask others to approve the manifest with `--additional`, commit their approvals, and run this again."
-                : `Ask ${missing} of ${remaining.join(", ")} to run \`portcullis approve --watch\` on the exchange folder (the setting \`rendezvous\`), and run this again. With \`--unattended\`, an approver who already signed for this operation needs \`--tokens 2\`. Signatures in the token's own file are not read: see "Sign with openssl" in ${locatePage("docs/reference/commands/approve.md")}.`) +
+                : `Ask ${missing} of ${remaining.join(", ")} to run \`portcullis approve --watch\` on the exchange folder (the setting \`rendezvous\`), and run this again. Signatures in the token's own file are not read: see "Sign with openssl" in ${locatePage("docs/reference/commands/approve.md")}.`) +
             acceptHint,
     });
 }

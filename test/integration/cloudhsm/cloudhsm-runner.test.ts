@@ -77,6 +77,11 @@ describe("the runner of approved operations", function () {
             /already has the result of this operation/,
         ],
         [
+            "a new password for a user who is not there",
+            () => asked({ ...CHANGE, role: "crypto-user" }),
+            /has no user dave with the role crypto-user/,
+        ],
+        [
             "a quorum that nobody could reach",
             () => asked({ action: "setQuorumValue", service: "user", value: 6 }),
             /nobody could administer the cluster again/,

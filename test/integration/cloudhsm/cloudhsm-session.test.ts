@@ -310,7 +310,7 @@ describe("a session of the CloudHSM CLI", () => {
                 role: "admin",
                 isLocked: false,
                 clusterCoverage: "full",
-                hasQuorumKey: true,
+                hasQuorumKey: false,
                 hasMfa: false,
             });
         });

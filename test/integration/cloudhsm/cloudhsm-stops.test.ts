@@ -18,7 +18,7 @@ const OPERATIONS: readonly HsmOperation[] = [
     { action: "createUser", username: "payments", role: "crypto-user" },
     { action: "deleteUser", username: "carol", role: "admin" },
     { action: "changePassword", username: "dave", role: "admin" },
-    { action: "setQuorumValue", service: "user", value: 3 },
+    { action: "setQuorumValue", service: "quorum", value: 3 },
     { action: "removeMfa", username: "alice", role: "admin" },
 ];
 const [CREATE, DELETE, CHANGE] = OPERATIONS as readonly [HsmOperation, HsmOperation, HsmOperation]; // it has more

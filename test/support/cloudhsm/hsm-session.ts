@@ -20,11 +20,18 @@ export async function sessionWithin(
     const client: Client = { folder, promptPassword: () => typed, session: undefined };
     const files = mkdtempSync(join(tmpdir(), "hsm-session-"));
     let count = 0;
-    const tell = (what: string, words: readonly string[], secret = ""): Promise<unknown> => {
+    const tell = (
+        what: string,
+        words: readonly string[],
+        secret = "",
+        conditions?: string,
+    ): Promise<unknown> => {
         typed = secret;
         const { text, hasFailed } = runCommand(client, words);
         const { data } = printed.parse(JSON.parse(text));
-        return hasFailed ? Promise.reject(hsmRefusalError(what, String(data))) : Promise.resolve(data);
+        return hasFailed
+            ? Promise.reject(hsmRefusalError(what, String(data), conditions))
+            : Promise.resolve(data);
     };
     const end = (): Promise<void> => {
         closeSession(client);

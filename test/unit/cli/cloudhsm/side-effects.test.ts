@@ -68,6 +68,11 @@ afterEach(() => {
 
 test.each<[UserOperation, string]>([
     [{ action: "deleteUser", username: "admin1", role: "crypto-user" }, "key under quorum"],
+    [{ action: "deleteUser", username: "payments", role: "crypto-user" }, "who owns keys"],
+    [{ action: "deleteUser", username: "payments", role: "crypto-user" }, "logged in as payments"],
+    [{ action: "changePassword", username: "payments", role: "crypto-user" }, "logged in as payments"],
+    [{ action: "changePassword", username: "admin1", role: "admin" }, "logged in as admin1"],
+    [{ action: "removeMfa", username: "admin2", role: "admin" }, "register it again"],
     [{ action: "changePassword", username: "Admin1", role: "admin" }, "settings file"],
     [{ action: "removeMfa", username: "admin1", role: "admin" }, "settings file"],
 ])("the preview, propose and approve all warn of %j", async (operation, phrase) => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { emulateCluster } from "../../../../emulators/cloudhsm";
 import { createAdministrators, runCommandsAs } from "../../../../emulators/cloudhsm/administrators";
+import { updateCluster } from "../../../../emulators/cloudhsm/store";
 
 const PASSWORD = "a test password";
 const folder = mkdtempSync(join(tmpdir(), "cloudhsm-commands-"));
@@ -30,3 +31,23 @@ it.each(["abc", "1e999", "9".repeat(400), "-1", ""])(
         expect(run("list-timeouts")).toEqual([{ generated: 900, approved: 600 }]);
     },
 );
+
+it("gives a name one role, has at most 1024 users, and shows an administrator no keys", () => {
+    const create = (name: string) => () =>
+        runCommandsAs(folder, PASSWORD, "admin", [
+            "user",
+            "create",
+            "--username",
+            name,
+            "--role",
+            "crypto-user",
+        ]);
+    expect(create("admin")).toThrow("already exists");
+    updateCluster(folder, ({ users }) => {
+        while (users.length < 1_023)
+            users.push({ username: `u${users.length}`, role: "admin", wrongPasswords: 0 });
+    });
+    expect(create("last")).not.toThrow();
+    expect(create("extra")).toThrow("maximum");
+    expect(() => runCommandsAs(folder, PASSWORD, "admin", ["key", "list"])).toThrow("does not allow");
+});
