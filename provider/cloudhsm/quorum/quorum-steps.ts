@@ -32,14 +32,14 @@ const SYNC_GUIDE_URL =
 /** Lists the steps, simplest first. Approvers with the same problem share one step. */
 export function listManualSteps(plan: QuorumPlan, context: StepContext): readonly string[] {
     const { blockedApprovers, unlistedAdmins, unsupportedServices, changesToApprove } = plan;
-    const { username } = context;
-    const isCurrentUser = (name: string): boolean => isSameUser(name, username);
+    const isCurrentUser = (name: string): boolean => isSameUser(name, context.username);
     // The approvers in `notAdmin` have yet to be created as administrators, and will then need a key too.
     const keyless = [...blockedApprovers.noKey, ...blockedApprovers.notAdmin];
     const unverified = context.unverified.filter((name) => !keyless.some((other) => isSameUser(other, name)));
-    const hint = `to the file of ${username}'s private key, in the settings file that ${SETTINGS_FILE_VARIABLE} names. The next update registers the key.`;
+    const formatHint = (name: string) =>
+        `Set \`quorumKeyFile\` to the file of ${name}'s private key, in the settings file that ${SETTINGS_FILE_VARIABLE} names. The next update registers the key.`;
     const describeOwnKey = (names: readonly string[], problem: string) =>
-        names.filter(isCurrentUser).map((name) => `${name} has ${problem} Set \`quorumKeyFile\` ${hint}`);
+        names.filter(isCurrentUser).map((name) => `${name} has ${problem} ${formatHint(name)}`);
     const unknownKey =
         "a registered key, but the HSMs do not show which one. The registered key may differ from the key in the policy.";
     return [
