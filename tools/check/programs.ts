@@ -5,7 +5,7 @@ import { findSimulator } from "../../test/oracles/aws/iam-simulate";
 import { findOscSdkGo } from "../../test/oracles/outscale/osc-sdk-go";
 import { findPkilint } from "../../test/oracles/pki/pkilint";
 import { findVerifiers } from "../../test/oracles/pki/verifiers";
-import { findAwsCli } from "../../test/support/aws/aws-cli";
+import { findAwsCli, findAwsCli2 } from "../../test/support/aws/aws-cli";
 import * as crds from "../../test/support/kubernetes/crds";
 import { buildRelease } from "../../test/support/shared/releases/released-package";
 import { releasesWith } from "../../test/support/shared/releases/releases";
@@ -89,6 +89,7 @@ const FOR_CI: readonly Entry[] = [
     download("the TLS provider", () => findTerraformProvider("tls"), "outscale", "pki", "vault", "shared"),
     download("moto", findMoto, ...ON_AWS, "fleet"),
     download("the AWS CLI", findAwsCli, ...ON_AWS, "fleet"),
+    download("version 2 of the AWS CLI", findAwsCli2, "aws"),
     download("the IAM simulator", findSimulator, ...ON_AWS),
     download("Keycloak", findKeycloak, "aws"),
     download("the CRDs of certificates", crds.certificateDefinitions, ...ON_KUBERNETES),

@@ -4,7 +4,7 @@ export const QUICKSTARTS = {
     ssh: { summary: "only one role can log in to the workers", page: "docs/start/ssh.md" },
     credentials: {
         summary: "people sign in to AWS, without access keys",
-        page: "docs/reference/topics/aws-sign-in.md",
+        page: "docs/start/aws-sign-in.md",
     },
     vault: { summary: "Vault issues under a root CA kept offline", page: "docs/start/try-vault.md" },
     gateway: { summary: "a Gateway serves a certificate from Vault", page: "docs/start/gateway.md" },

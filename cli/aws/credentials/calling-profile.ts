@@ -5,6 +5,7 @@ import {
     type Profiles,
     type ProfileSettings,
 } from "../../../provider/shared/aws-profiles";
+import { splitWords } from "../sign-in/oidc/open-browser";
 import { parseFlags, type ParsedArgs } from "./flags";
 
 /**
@@ -26,18 +27,21 @@ export function findCallingProfile(
     return otherCaller ?? Object.fromEntries(chainEntries);
 }
 
-function hasFlags(commandLine: string, flags: ParsedArgs["flags"]): boolean {
-    // Split the line into words as a shell would, then remove the quotes.
-    const words = (commandLine.match(/(?:"[^"]*"|'[^']*'|\\ |\S)+/g) ?? []).map((word) =>
-        word.replaceAll(/"([^"]*)"|'([^']*)'/g, "$1$2"),
-    );
+/** Returns the arguments of a `credential_process`, or undefined unless it runs `portcullis credentials`. */
+export function parseProfileCommand(commandLine = ""): ParsedArgs | undefined {
+    const words = splitWords(commandLine, process.platform);
     try {
-        const lineFlags = parseFlags(words.slice(words.indexOf("credentials") + 1)).flags;
-        return isDeepStrictEqual(withoutBackslashes(lineFlags), withoutBackslashes(flags));
+        const args = parseFlags(words.slice(words.indexOf("credentials") + 1));
+        return args.flags.provider === undefined || args.flags.url === undefined ? undefined : args;
     } catch {
         // The command line belongs to another program.
-        return false;
+        return undefined;
     }
+}
+
+function hasFlags(commandLine: string, flags: ParsedArgs["flags"]): boolean {
+    const args = parseProfileCommand(commandLine);
+    return args !== undefined && isDeepStrictEqual(withoutBackslashes(args.flags), withoutBackslashes(flags));
 }
 
 /** Strips backslashes from the flags' values, because tools and platforms differ in which backslashes they remove. */

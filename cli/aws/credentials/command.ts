@@ -10,22 +10,24 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
     {
         title: "Options:",
         options: {
+            profile:
+                "AWS profile for `login`, `console` and `logout` (default: AWS_PROFILE), or the name for `setup` to use",
             provider: "identity provider",
             url: "where to sign in: the SAML client's URL, the ADFS host, Okta's embed link, or the OIDC issuer",
             user: "user name (default: prompt)",
             "relying-party": "identifier of the relying party in ADFS (default: urn:amazon:webservices)",
             ca: "file of additional CA certificates, PEM or DER",
-            profiles: "with `roles`: print a profile for each role, for ~/.aws/config",
+            profiles: "with `roles`: print the profiles that ~/.aws/config lacks",
             json: "print the credentials even if stdout is a terminal",
         },
     },
     {
         title: "Session:",
         options: {
-            role: "ARN of the role, if you have several",
+            role: "ARN of the role, if you have several; `setup` takes a list, separated by commas",
             idp: "ARN of the SAML provider, if the role has several",
             duration: "how long the session lasts, 20m to 12h (default: 1h)",
-            region: "region of STS (default: AWS_REGION, or the profile's)",
+            region: "region of STS, and of the profiles that `setup` writes (default: AWS_REGION, or the profile's)",
             cache: "where to keep the session; default: the keyring, if there is one",
         },
     },
@@ -51,6 +53,16 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
         },
     },
 ];
+
+const ACTIONS = {
+    setup: "write a profile for each of your roles to ~/.aws/config; can be repeated",
+    login: "sign in now, and get a fresh session for a profile",
+    console: "open the AWS console as a profile",
+    list: "show who is signed in to each profile, and until when",
+    logout: "remove a profile's sign-in, and the sessions of all roles that share it",
+    roles: "list your roles",
+    forget: "remove sessions and stored passwords: all, or those that match the options",
+};
 
 const CHOICES: Readonly<Partial<Record<string, readonly string[]>>> = {
     provider: PROVIDERS,
@@ -80,22 +92,19 @@ export function credentialsCommand(): Command {
             "Sign in with your identity provider, and print temporary AWS credentials for `credential_process`. All tools " +
                 "share one session, which is renewed 15 minutes before it expires. All roles share one sign-in.",
         )
-        .addArgument(
-            new Argument(
-                "[action]",
-                "roles: list your roles; forget: remove sessions and stored passwords (all, or those that match the options)",
-            ).choices(["roles", "forget"]),
-        );
+        .addArgument(new Argument("[action]", "see below").choices(Object.keys(ACTIONS)));
     for (const { title, options } of OPTION_GROUPS) {
         command.optionsGroup(title);
         for (const [name, description] of Object.entries(options))
             command.addOption(createOption(name, description));
     }
+    withTable(command, "Actions:", Object.entries(ACTIONS));
     withExamples(
         command,
+        "portcullis credentials setup --provider adfs --url https://sso.example.org \\\n--region eu-west-3",
+        "portcullis credentials login --profile 123456789012-deployer",
         "portcullis credentials --provider oidc --url https://sso.example.org \\\n" +
             "--client-id aws --role arn:aws:iam::123456789012:role/deployer",
-        "portcullis credentials roles --provider adfs --url https://sso.example.org",
         "portcullis credentials forget",
     );
     return withTable(command, "Exit codes:", [
@@ -114,5 +123,5 @@ function createOption(name: string, description: string): Option {
     const option = new Option(syntax, description);
     const choices = CHOICES[name];
     if (choices !== undefined) option.choices(choices);
-    return option.makeOptionMandatory(name === "provider" || name === "url");
+    return option;
 }

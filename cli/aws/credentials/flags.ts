@@ -6,6 +6,7 @@ import { SignInFailed } from "../sign-in/failure";
 
 /** The options that take a value, each with the placeholder that `--help` shows. command.ts has the descriptions. */
 export const FLAGS = {
+    profile: "name",
     provider: "kind",
     url: "url",
     user: "name",

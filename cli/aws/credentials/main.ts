@@ -30,7 +30,7 @@ export async function runCredentials(argv: readonly string[]): Promise<never> {
 async function produceOutput(args: ParsedArgs): Promise<string> {
     const { positionals, switches } = args;
     if (switches.has("help")) return (await import("./help.js")).formatCredentialsHelp();
-    if (positionals.length > 0 || switches.has("profiles"))
+    if (positionals.length > 0 || switches.has("profiles") || args.flags.profile !== undefined)
         return (await import("./actions.js")).runAction(args);
     const credentials = await getCredentials(args);
     const shouldPrintJson = switches.has("json") || !(await isTerminal(1));

@@ -31,7 +31,11 @@ export function parseCacheEntry(requestKey: string, text: string): CacheEntry | 
         return { place, version, expiration, key: encryptionKeyId, data };
     }
     if (!hasText(accessKeyId) || !hasText(secretAccessKey) || !hasText(sessionToken)) return undefined;
-    return { place: "here", credentials: { accessKeyId, secretAccessKey, sessionToken, expiration } };
+    const credentials = { accessKeyId, secretAccessKey, sessionToken, expiration };
+    return {
+        place: "here",
+        credentials: hasText(fields.arn) ? { ...credentials, arn: fields.arn } : credentials,
+    };
 }
 
 function hasText(value: unknown): value is string {

@@ -6,6 +6,8 @@ export interface Credentials {
     readonly secretAccessKey: string;
     readonly sessionToken: string;
     readonly expiration: Date;
+    /** The assumed role's ARN, which ends in the session's name. Sessions that 0.6.0 saved lack it. */
+    readonly arn?: string | undefined;
 }
 
 /**

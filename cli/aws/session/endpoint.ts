@@ -45,11 +45,13 @@ export function chooseStsEndpoint(
 }
 
 /** Requires HTTPS except on loopback, because anyone who reads the request can assume the role. */
-function parseEndpoint(override: string): URL {
+export function parseEndpoint(
+    override: string,
+    variable = findEndpointVariable() ?? "AWS_ENDPOINT_URL_STS",
+): URL {
     const url = URL.canParse(override) ? new URL(override) : undefined;
     const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url?.hostname ?? "");
     if (url?.protocol === "https:" || (url?.protocol === "http:" && isLoopback)) return url;
-    const variable = findEndpointVariable() ?? "AWS_ENDPOINT_URL_STS";
     throw new SignInFailed(
         "settings",
         `${variable} must be an https:// address (http:// is only allowed for this machine).`,

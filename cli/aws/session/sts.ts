@@ -63,7 +63,8 @@ export async function assumeRole(
             "Check AWS_ENDPOINT_URL_STS and AWS_ENDPOINT_URL: they may not point to STS.",
         );
     }
-    return { credentials: { accessKeyId, secretAccessKey, sessionToken, expiration }, serviceTime };
+    const arn = readXmlElement(response.body, "Arn");
+    return { credentials: { accessKeyId, secretAccessKey, sessionToken, expiration, arn }, serviceTime };
 }
 
 /** Posts the request, and retries after transient failures. */

@@ -9,16 +9,7 @@ import {
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
 import { nameArgument } from "../../../provider/shared/text/naming";
-
-/** AWS's sign-in hosts by partition. Regional hosts are subdomains, such as eu-west-3.signin.aws.amazon.com. */
-const SIGN_IN_HOSTS: Readonly<Record<string, string | undefined>> = {
-    aws: "signin.aws.amazon.com",
-    "aws-cn": "signin.amazonaws.cn",
-    "aws-us-gov": "signin.amazonaws-us-gov.com",
-    "aws-eusc": "signin.amazonaws-eusc.eu",
-};
-/** Partitions that have no global sign-in host. */
-const REGIONAL_ONLY_PARTITIONS = ["aws-eusc"];
+import { REGIONAL_ONLY_PARTITIONS, SIGN_IN_HOSTS } from "../../../provider/aws/api/partitions";
 
 export const TRUST_STATEMENT_ID = "PeopleWhoSignedIn";
 

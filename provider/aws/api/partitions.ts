@@ -20,6 +20,16 @@ export const PARTITIONS = new Map<string, readonly [region: string, suffix: stri
     ["aws-iso-f", ["us-isof-south-1", "csp.hci.ic.gov", /^us-isof-/]],
 ]);
 
+/** AWS's sign-in hosts by partition. Regional hosts are subdomains, such as eu-west-3.signin.aws.amazon.com. */
+export const SIGN_IN_HOSTS: Readonly<Record<string, string | undefined>> = {
+    aws: "signin.aws.amazon.com",
+    "aws-cn": "signin.amazonaws.cn",
+    "aws-us-gov": "signin.amazonaws-us-gov.com",
+    "aws-eusc": "signin.amazonaws-eusc.eu",
+};
+/** Partitions that have no global sign-in host. */
+export const REGIONAL_ONLY_PARTITIONS = ["aws-eusc"];
+
 /** Reads the preferences. As in the AWS CLI, environment variables take precedence over the profile. */
 export function readStsPreferences(environment: NodeJS.ProcessEnv, profile: ProfileSettings): StsPreferences {
     const { AWS_REGION, AWS_DEFAULT_REGION, AWS_USE_FIPS_ENDPOINT = "" } = environment;

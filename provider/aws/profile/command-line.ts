@@ -20,8 +20,12 @@ export const SAFE_UNQUOTED_ON_WINDOWS = /^[\w@+:./~\\-]+$/;
 /** A percent sign that is not part of a URL escape. The Windows shell could read it as a `%VARIABLE%`. */
 const BARE_PERCENT = /%(?![0-9A-Fa-f]{2})/;
 
+/** A script for `sh -c`. It runs its other arguments with the folders in its first argument at the start of PATH. */
+export const PREFER_FOLDERS = 'PATH=$0:$PATH exec "$@"';
+
 /** Returns why a word cannot be used in the command line, or undefined if it can. */
 export function findWordProblem(word: string, platform = process.platform): string | undefined {
+    if (word === PREFER_FOLDERS) return undefined;
     if (ESCAPING_BACKSLASH[platform === "win32" ? "windows" : "posix"].test(word)) {
         return "Some tools would misread this value. Use single backslashes, and none at the end.";
     }
@@ -38,7 +42,8 @@ export function findWordProblem(word: string, platform = process.platform): stri
  * with a quote, the Go SDK strips those two quotes.
  */
 export function formatCommandLine(words: readonly string[], platform = process.platform): string {
-    return words.map((word, index) => (isSafeUnquoted(word, index, platform) ? word : `"${word}"`)).join(" ");
+    const quote = (word: string) => (word === PREFER_FOLDERS ? `'${word}'` : `"${word}"`);
+    return words.map((word, index) => (isSafeUnquoted(word, index, platform) ? word : quote(word))).join(" ");
 }
 
 /** Returns a warning if some tools will misread the command line. It continues a sentence about the profile. */

@@ -2,9 +2,11 @@
 import { spawnSync } from "node:child_process";
 import { realpath } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { dirname, join, win32 } from "node:path";
+import { basename, dirname, join, win32 } from "node:path";
 import { currentMachine, findProgram, resolveProgram, type Machine } from "../../shared/files/find-program";
-import { SAFE_UNQUOTED_ON_WINDOWS } from "./command-line";
+import { fileNotWrittenError } from "../../shared/files/errors";
+import { locatePage } from "../../shared/manual";
+import { PREFER_FOLDERS, SAFE_UNQUOTED_ON_WINDOWS } from "./command-line";
 
 /** Common symlinks to Node.js. They survive an upgrade, unlike the real path, which contains the version. */
 const NODE_LINKS = [
@@ -14,19 +16,53 @@ const NODE_LINKS = [
     "/home/linuxbrew/.linuxbrew/bin/node",
 ];
 const PACKAGE = "pulumi-portcullis";
+/** Matches the caches of npx, `pnpm dlx`, `yarn dlx` and bunx, which may be emptied at any time. */
+const TEMPORARY_FOLDER = /[\\/](?:_npx|dlx|dlx-\d+|bunx-[^\\/]+)[\\/]/;
+const VERSION_NUMBER = /\d\.\d+\.\d/;
 
 /** Returns the words that start `portcullis`, for the Pulumi program in `programFolder`. */
-export async function findCliCommand(programFolder: string): Promise<readonly string[]> {
-    const packageFolder = dirname(createRequire(__filename).resolve(`${PACKAGE}/package.json`));
+export async function findCliCommand(
+    programFolder: string,
+    running = {
+        node: process.execPath,
+        packageFolder: dirname(createRequire(__filename).resolve(`${PACKAGE}/package.json`)),
+    },
+): Promise<readonly string[]> {
     // Under pnpm, the second link exists if only a library depends on the package.
     const packageLinks = ["node_modules", "node_modules/.pnpm/node_modules"].flatMap((modules) =>
         listAncestors(programFolder).map((ancestor) => join(ancestor, modules, PACKAGE)),
     );
-    const node = await findStablePath(process.execPath, NODE_LINKS);
-    const script = join(await findStablePath(packageFolder, packageLinks), "dist", "sdk", "cli", "main.js");
-    return process.platform === "win32"
-        ? chooseWindowsCommand(node, script, currentMachine())
-        : [node, script];
+    const node = await findStablePath(running.node, NODE_LINKS);
+    const folder = await findStablePath(running.packageFolder, packageLinks);
+    const script = join(folder, "dist", "sdk", "cli", "main.js");
+    const isTemporary = TEMPORARY_FOLDER.test(folder);
+    const mayMove = isTemporary || (!packageLinks.includes(folder) && VERSION_NUMBER.test(folder));
+    const globalFolder = mayMove && process.platform !== "win32" ? await findGlobalFolder() : undefined;
+    // The folders come first because an IDE's PATH may lack them. Once an upgrade has removed them, PATH decides.
+    const preferring = (...others: string[]) => {
+        const folders = new Set([dirname(node), ...others]);
+        return ["/bin/sh", "-c", PREFER_FOLDERS, [...folders].join(":")];
+    };
+    if (globalFolder !== undefined) return [...preferring(globalFolder), "portcullis"];
+    if (isTemporary) {
+        throw fileNotWrittenError(
+            `A profile cannot run the temporary copy of portcullis in ${folder}`,
+            `Follow "Install the command globally" in ${locatePage("docs/start/install.md")}, and run that copy.`,
+        );
+    }
+    if (process.platform === "win32") return chooseWindowsCommand(node, script, currentMachine());
+    return NODE_LINKS.includes(node) ? [node, script] : [...preferring(), basename(node), script];
+}
+
+/** Finds the folder on PATH that has `portcullis`, other than those that npm adds while it runs a command. */
+async function findGlobalFolder(): Promise<string | undefined> {
+    const folders = currentMachine().path.split(":");
+    const lasting = folders.filter(
+        (each) => !each.endsWith("node_modules/.bin") && !TEMPORARY_FOLDER.test(each),
+    );
+    const program = findProgram("portcullis", currentMachine(lasting.join(":")));
+    // fnm gives each shell a link of its own.
+    return program && realpath(dirname(program));
 }
 
 /**

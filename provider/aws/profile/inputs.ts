@@ -19,7 +19,7 @@ function isAllowedDuration(text: string): boolean {
 }
 
 /** Profile names that every AWS tool can read. The JavaScript SDK ignores names with a space. */
-const PROFILE_NAME = /^(?!__proto__$)[A-Za-z0-9_@+.:/-]{1,100}$/;
+export const PROFILE_NAME = /^(?!__proto__$)[A-Za-z0-9_@+.:/-]{1,100}$/;
 
 export const profileSchema = z.object({
     profile: z.string().regex(PROFILE_NAME, {

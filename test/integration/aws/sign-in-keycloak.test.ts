@@ -20,11 +20,16 @@ import {
 } from "../../support/aws/sign-in/keycloak-realm";
 import { ADA, useKeycloak } from "../../support/aws/sign-in/keycloak-server";
 import { personWith, refusalOf, sessionInMemory, type Answers } from "../../support/aws/sign-in/sign-in";
+import { followStartPage } from "../../support/aws/sign-in/start-page";
 import { assume, trusting } from "../../support/aws/sts";
 
 describe("signing in at Keycloak", function () {
     let keycloak: Keycloak;
     useKeycloak(this, (started) => (keycloak = started));
+
+    describe("the start page, with AWS CLI 2", () => {
+        followStartPage(() => keycloak);
+    });
 
     const signIn = (
         username: string,

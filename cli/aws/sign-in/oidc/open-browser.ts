@@ -48,7 +48,7 @@ function expandEntry(entry: string, url: string, platform: NodeJS.Platform): Com
 }
 
 /** Splits a command line, honouring quotes. A backslash is an escape, except on Windows, where paths contain them. */
-function splitWords(line: string, platform: NodeJS.Platform): string[] {
+export function splitWords(line: string, platform: NodeJS.Platform): string[] {
     const quotedPart = platform === "win32" ? /"([^"]*)"|'([^']*)'/g : /"([^"]*)"|'([^']*)'|\\(.)/g;
     const words = line.match(new RegExp(`(?:${quotedPart.source}|\\S)+`, "g")) ?? [];
     return words.map((word) => word.replaceAll(quotedPart, platform === "win32" ? "$1$2" : "$1$2$3"));

@@ -1,6 +1,6 @@
 /** CliProfile: one profile is written for every tool of AWS, watched, and taken back. */
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
-import { mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import os from "node:os";
 import { join, resolve } from "node:path";
 import { cliProfile, type CliProfileState } from "../../../../../provider/aws/profile/cli-profile";
@@ -255,13 +255,10 @@ describe("the command", () => {
             resolve(__dirname, "../../../../.."),
             join(home, "project/node_modules/pulumi-portcullis"),
         );
-        const [node = "", file] = await findCliCommand(folder);
-        expect(realpathSync(node)).toBe(realpathSync(process.execPath));
+        const file = (await findCliCommand(folder)).at(-1);
         expect(file).toBe(join(home, "project/node_modules/pulumi-portcullis/dist/sdk/cli/main.js"));
         const state = await create({ command: undefined });
-        expect(state.credentialProcess).toMatch(
-            /^\S*node \S+\/dist\/sdk\/cli\/main\.js credentials --provider/,
-        );
+        expect(state.credentialProcess).toMatch(/node \S+\/dist\/sdk\/cli\/main\.js credentials --provider/);
     });
 
     test("is refused at preview if the home folder puts something into it that a shell would expand", async () => {
