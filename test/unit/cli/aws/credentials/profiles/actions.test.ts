@@ -138,8 +138,8 @@ describe("setup", () => {
 
 test("`roles --profiles` can be appended again", async () => {
     const append = async () => {
-appendFileSync(config, await runWithProvider("roles", "--profiles"));
-};
+        appendFileSync(config, await runWithProvider("roles", "--profiles"));
+    };
     writeFileSync(config, "[default]\noutput = text");
     await append();
     addRoles(scene, 1);
