@@ -32,7 +32,7 @@ export function parseProfileCommand(commandLine = ""): ParsedArgs | undefined {
     const words = splitWords(commandLine, process.platform);
     try {
         const args = parseFlags(words.slice(words.indexOf("credentials") + 1));
-        return args.flags.provider === undefined || args.flags.url === undefined ? undefined : args;
+        return args.flags.url === undefined ? undefined : args;
     } catch {
         // The command line belongs to another program.
         return undefined;

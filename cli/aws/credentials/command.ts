@@ -18,7 +18,7 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
             "relying-party": "identifier of the relying party in ADFS (default: urn:amazon:webservices)",
             ca: "file of additional CA certificates, PEM or DER",
             profiles: "with `roles`: print the profiles that ~/.aws/config lacks",
-            json: "print the credentials even if stdout is a terminal",
+            json: "print JSON, and the credentials even if stdout is a terminal",
         },
     },
     {
@@ -55,13 +55,13 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
 ];
 
 const ACTIONS = {
-    setup: "write a profile for each of your roles to ~/.aws/config; can be repeated",
+    setup: "add or update a profile for each of your roles in ~/.aws/config",
     login: "sign in now, and get a fresh session for a profile",
     console: "open the AWS console as a profile",
     list: "show who is signed in to each profile, and until when",
-    logout: "remove a profile's sign-in, and the sessions of all roles that share it",
+    logout: "remove a profile's sign-in, and the sessions that share it",
     roles: "list your roles",
-    forget: "remove sessions and stored passwords: all, or those that match the options",
+    forget: "remove all sessions and stored passwords, or those that match",
 };
 
 const CHOICES: Readonly<Partial<Record<string, readonly string[]>>> = {

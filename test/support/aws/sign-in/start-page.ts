@@ -22,7 +22,7 @@ const HOST = "sso.example.org";
 const IAM = "arn:aws:iam::123456789012";
 const ROLES = ["deployer", "reader"].map((name) => `${IAM}:role/${name},${IAM}:saml-provider/keycloak`);
 /** Answers, and shows the question as a terminal would. */
-const ASKPASS = `#!/bin/sh\necho "$1" >> "$HOME/questions"\ncase "$1" in User*) echo ada ;; *) echo '${ADA.password}' ;; esac\n`;
+const ASKPASS = `#!/bin/sh\necho "$1: " >> "$HOME/questions"\ncase "$1" in User*) echo ada ;; *) echo '${ADA.password}' ;; esac\n`;
 
 export function followStartPage(getKeycloak: () => Keycloak): void {
     let [python, host, home] = ["", "", ""];
