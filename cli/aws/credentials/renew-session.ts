@@ -51,6 +51,7 @@ export async function renewSession(
         tryLock: () => tryLock(lockFile),
         renew: async (isEarly) => {
             const { signInForCredentials } = await import("./sign-in.js");
+            if (isEarly) store.avoidDialogs();
             const occasion = isForced ? "command" : isEarly ? "early" : "expiry";
             const renew = async (signal: AbortSignal) => {
                 const credentials = await signInForCredentials({ args, request, store, signal, occasion });

@@ -7,11 +7,17 @@ export type CacheMode = "keyring" | "file" | undefined;
 
 export class SessionStore {
     #cipher: Promise<Cipher> | undefined;
+    #avoidsKeyring = false;
 
     constructor(
         public readonly folder: string,
         public readonly mode: CacheMode,
     ) {}
+
+    /** Leaves the keyring alone, unless it is already in use: a locked one would show a dialog. */
+    public avoidDialogs(): void {
+        this.#avoidsKeyring = this.#cipher === undefined;
+    }
 
     /** @throws SignInFailed if the keyring is unavailable. The error names `option` as the flag that needs it. */
     public async requireKeyring(option: string): Promise<void> {
@@ -34,7 +40,7 @@ export class SessionStore {
      * @throws SignInFailed if the keyring is required but unavailable
      */
     public async encrypt(text: string, wasEncrypted = false): Promise<Encrypted | undefined> {
-        if (this.mode === "file" && !wasEncrypted) return undefined;
+        if ((this.mode === "file" || this.#avoidsKeyring) && !wasEncrypted) return undefined;
         if (this.mode === "keyring" || wasEncrypted) await this.requireKeyring("--cache keyring");
         try {
             return await (await this.#loadCipher()).encrypt(text);
@@ -46,7 +52,7 @@ export class SessionStore {
 
     /** Returns undefined if the data cannot be decrypted. */
     public async decrypt(encrypted: Encrypted): Promise<string | undefined> {
-        return (await this.#loadCipher()).decrypt(encrypted);
+        return this.#avoidsKeyring ? undefined : (await this.#loadCipher()).decrypt(encrypted);
     }
 
     #loadCipher(): Promise<Cipher> {

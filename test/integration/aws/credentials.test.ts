@@ -1,7 +1,7 @@
 /** `portcullis credentials` as tools run it: many processes at once, killed at any step, with nobody at a terminal. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, symlinkSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, symlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pollUntil } from "../../../tools/services/shared/poll";
 import { assertOneSession } from "../../support/aws/sign-in/one-session";
@@ -59,6 +59,44 @@ describe("portcullis credentials", () => {
         scene.idp.settings.password = PASSWORD;
         assertOneSession([await scene.run()]);
     });
+
+    /** Signs in, lets the session end in 14 minutes, and returns its key. */
+    async function startLastQuarter(): Promise<string> {
+        assertOneSession([await scene.run()]);
+        const session = JSON.parse(readFileSync(sessionFile(), "utf8")) as { accessKeyId: string };
+        writeFileSync(
+            sessionFile(),
+            JSON.stringify({ ...session, expiration: new Date(Date.now() + 14 * 60_000) }),
+        );
+        return session.accessKeyId;
+    }
+
+    it("renews a session early with the saved sign-in", async () => {
+        const oldKey = await startLastQuarter();
+        const renewed = await scene.run();
+        assertOneSession([renewed, await scene.run()]);
+        assert.deepEqual([renewed.out.includes(oldKey), scene.idp.countPasswordAttempts()], [false, 1]);
+    });
+
+    for (const [what, cause] of [
+        [
+            "has ended the sign-in",
+            () => {
+                scene.idp.expireSessions();
+            },
+        ],
+        ["is too slow", () => (scene.idp.settings.latencyMs = 15_000)],
+    ] as const) {
+        it(`hands out the old session, and does not try again at once, if the provider ${what}`, async () => {
+            const oldKey = await startLastQuarter();
+            cause();
+            const first = await scene.run();
+            const requests = scene.idp.log.length;
+            assertOneSession([first, await scene.run()]);
+            assert.ok(first.out.includes(oldKey));
+            assert.deepEqual([scene.idp.log.length, scene.idp.countPasswordAttempts()], [requests, 1]);
+        });
+    }
 
     const steps: readonly (readonly [string, (scene: SignInScene) => number])[] = [
         ["its password arrives", ({ idp }) => idp.countPasswordAttempts()],

@@ -59,6 +59,15 @@ test.each([undefined, "keyring"] as const)("writes no secret in plain text with 
     expect(await open(mode).signIn.read()).toEqual({ state: SECRET, isEncrypted: true });
 });
 
+test("an early renewal only uses the keyring if the old session came from it", async () => {
+    const encrypted = (await new SessionStore(folder, undefined).encrypt(SECRET)) ?? { key: "", data: "" };
+    const [unused, used] = [new SessionStore(folder, undefined), new SessionStore(folder, undefined)];
+    await used.decrypt(encrypted);
+    for (const store of [unused, used]) store.avoidDialogs();
+    expect([await unused.decrypt(encrypted), await unused.encrypt(SECRET)]).toEqual([undefined, undefined]);
+    expect(await used.encrypt(SECRET)).toMatchObject({ key: encrypted.key });
+});
+
 test("does not fall back to plain text if the keyring is required, or was used before", async () => {
     isLocked = true;
     await expect(open("keyring").session.save(CREDENTIALS)).rejects.toThrow("needs an unlocked keyring");
