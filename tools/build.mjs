@@ -12,7 +12,7 @@ import {
     symlinkSync,
     writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, posix, relative } from "node:path";
 import { bundleProgram, dropZodLocales, treeShakeZod } from "./bundle-common.mjs";
 import { bundleFunction } from "./bundle-function.mjs";
 import { formatLicenses, recordLibraries, writeNotices } from "./bundle-licenses.mjs";
@@ -107,37 +107,36 @@ for (const lambdaName of ["rotation", "signer", "trust"]) await bundleFunction(l
 // Node's ES module loader would take longer than the command itself.
 const cliOptions = { ...nodeOptions, supported: { "dynamic-import": false } };
 // Users' `~/.aws/config` files name dist/sdk/cli/main.js, so the entry point must stay at that path. This plugin points
-// the entry point's relative imports at dist/cli/.
+// what the entry point loads on demand at dist/cli/.
 const cliFolderPlugin = {
     name: "from-cli-folder",
     setup({ onResolve }) {
-        onResolve({ filter: /^\.\/.*\.js$/ }, ({ path }) => ({
-            path: `../../cli/${path.slice(2)}`,
+        const filter = /^\.\/(?:status\/main|commands|shared\/command-line|sign-in|help|actions)\.js$/;
+        onResolve({ filter }, ({ path, resolveDir }) => ({
+            path: posix.join("../..", relative(".", resolveDir).replaceAll("\\", "/"), path),
             external: true,
         }));
     },
 };
-await build({
-    entryPoints: ["cli/main.ts"],
-    outfile: cliEntry,
-    bundle: true,
-    packages: "external",
-    plugins: [cliFolderPlugin],
-    minify: true,
-    ...cliOptions,
-});
-for (const name of ["main", "sign-in"]) {
-    const outfile = `dist/cli/aws/credentials/${name}.js`;
+for (const [entryPoint, outfile, plugins] of [
+    ["cli/main.ts", cliEntry, [cliFolderPlugin]],
+    ["cli/aws/credentials/sign-in.ts", "dist/cli/aws/credentials/sign-in.js", []],
+]) {
     const { metafile } = await build({
-        entryPoints: [`cli/aws/credentials/${name}.ts`],
+        entryPoints: [entryPoint],
         outfile,
         allowOverwrite: true,
         bundle: true,
         metafile: true,
         minify: true,
-        external: ["./sign-in.js", "./help.js", "./actions.js", ...DEPENDENCIES],
+        external: DEPENDENCIES,
         mainFields: ["module", "main"],
-        plugins: [dropZodLocales, treeShakeZod, useVendorFiles(outfile, ["@xmldom/xmldom", "openid-client"])],
+        plugins: [
+            ...plugins,
+            dropZodLocales,
+            treeShakeZod,
+            useVendorFiles(outfile, ["@xmldom/xmldom", "openid-client"]),
+        ],
         legalComments: "none",
         ...cliOptions,
     });
