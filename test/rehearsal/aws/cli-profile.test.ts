@@ -1,12 +1,24 @@
 /** The profiles of CliProfile as the tools of AWS read and run them: each gives the program the same words. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+    mkdirSync,
+    mkdtempSync,
+    readdirSync,
+    readFileSync,
+    rmSync,
+    symlinkSync,
+    writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { after, before, describe, it } from "mocha";
 import { cliProfile, type CliProfileState } from "../../../provider/aws/profile/cli-profile";
-import { formatCommandLine, findWordProblem } from "../../../provider/aws/profile/command-line";
+import {
+    formatCommandLine,
+    findWordProblem,
+    PREFER_FOLDERS,
+} from "../../../provider/aws/profile/command-line";
 import { findTool, runTool, TOOLS, type Ask } from "../../oracles/aws/aws-profile";
 import { findAwsCli } from "../../support/aws/aws-cli";
 import { context, writeProfile } from "../../support/aws/cli-profiles";
@@ -172,6 +184,21 @@ describe("profiles of the AWS tools", function () {
                     await cliProfile.delete("id", state, context);
                     assert.ok(readFileSync(path()).equals(Buffer.from(found)), what);
                 }
+            });
+
+            it("runs a program by its name from the folder that the profile prefers", async () => {
+                symlinkSync(process.execPath, join(folder, `node-for-${tool}`));
+                const words = [
+                    "/bin/sh",
+                    "-c",
+                    PREFER_FOLDERS,
+                    folder,
+                    `node-for-${tool}`,
+                    ...program.slice(1),
+                ];
+                const line = formatCommandLine([...words, "a b", "end"]);
+                writeFileSync(path(), `[profile x]\ncredential_process = ${line}\nregion = r\n`);
+                assert.deepEqual(told(await ask(environment("x"))), ["a b", "end"]);
             });
 
             it("gives the program any words that a line can have, one by one, and runs nothing else", async () => {
