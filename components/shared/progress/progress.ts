@@ -48,8 +48,8 @@ export class Progress {
     private checked: Promise<void> | undefined;
     private readonly run = randomUUID();
     private readonly declared: pulumi.Resource[] = [];
-    /** The objects that the component only reads, by `identifyChild`. */
-    private readonly reads = new Set<string>();
+    /** These and the objects that it only reads, by `identifyChild`, which stays the same if an alias moves them. */
+    private readonly declaredIds = new Set<string>();
     private readonly pairs: Pair[] = [];
     /** The anchor that the state has, or is about to get, and the declared one. Both are by `identifyChild`. */
     private readonly anchor: { expected?: string | undefined; declared?: string } = {};
@@ -72,7 +72,7 @@ export class Progress {
 
     /** Call it from the component's last transformation, for everything below the component. */
     public watch({ resource, type, name, opts }: pulumi.ResourceTransformationArgs): void {
-        if (opts.id !== undefined) this.reads.add(identifyChild({ type, name }));
+        this.declaredIds.add(identifyChild({ type, name }));
         if (type === ANCHOR_TYPE && opts.parent === this.context.parent)
             this.anchor.declared = identifyChild({ type, name });
         if (opts.id !== undefined || type === ANCHOR_TYPE) return;
@@ -201,16 +201,11 @@ export class Progress {
         const custom = this.declared.filter((child) => pulumi.CustomResource.isInstance(child));
         const ids = await Promise.all(custom.map(({ id }) => valueIfKnown(id)));
         if (ids.every(Boolean)) this.anchor.expected = this.anchor.declared;
-        const declared = new Set(urns);
         const deletions = deployed
-            .filter(
-                ({ urn, type }) => trustsState(type) && !declared.has(urn) && countComponents(urn) <= depth,
-            )
-            .map(identifyChild);
-        await endPair(
-            pair,
-            deletions.filter((id) => !this.reads.has(id)),
-        );
+            .filter(({ urn, type }) => trustsState(type) && countComponents(urn) <= depth)
+            .map(identifyChild)
+            .filter((id) => !this.declaredIds.has(id));
+        await endPair(pair, deletions);
     }
 }
 
