@@ -112,14 +112,16 @@ export function indexExports({ root, program }: Sources): ReadonlyMap<ts.Symbol,
     return importsBySymbol;
 }
 
-/** Maps each class name to the components that instantiate it, by searching each component's folder for `new X(`. */
+/** Maps each class name to the components that instantiate it, by searching their folders for `new X(` or `create(X,`. */
 function indexCreators({ program, classes }: Sources): ReadonlyMap<string, ReadonlySet<string>> {
     const creators = new Map<string, Set<string>>();
     for (const { name, parent } of classes.components) {
         if (name === undefined) continue;
         const folder = `${dirname(parent.getSourceFile().fileName)}/`;
         const files = program.getSourceFiles().filter(({ fileName }) => fileName.startsWith(folder));
-        const matches = files.flatMap(({ text }) => [...text.matchAll(/\bnew ([A-Z]\w+)\(/g)]);
+        const matches = files.flatMap(({ text }) => [
+            ...text.matchAll(/(?:\bnew |\.create\()([A-Z]\w+)[(,]/g),
+        ]);
         for (const [, className = ""] of matches)
             creators.set(className, (creators.get(className) ?? new Set()).add(name.text));
     }

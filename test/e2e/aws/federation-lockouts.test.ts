@@ -103,7 +103,8 @@ describe("lock-outs of FederatedCredentials", function () {
         await other.up({ outputs: false });
         current = program;
         await other.refresh({ runProgram: true });
-        await other.up({ target: ["**::sso-admin", "**::sso:*"], outputs: false, refresh: true });
+        await other.up({ ...run({ saml: { metadata: oldKey } }), refresh: true });
+        await other.up({ target: ["**::sso-admin"], outputs: false });
         assert.match(JSON.stringify(await other.exportState()), /^(?!.*::sso-viewer").*::sso-reader"/);
         const update = await other.up({ outputs: false, refresh: true });
         assert.deepEqual(changesOf(update), { create: 3, update: 1, delete: 1 });

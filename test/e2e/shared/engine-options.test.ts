@@ -200,6 +200,8 @@ describe("Pulumi's commands and options", function () {
         const { message } = await failureOf(up({ tag: "second" }, { continueOnError: true }));
         assert.ok(calls.hasStruck, calls.names.join());
         assert.doesNotMatch(message, /stops before|loses access/);
+        calls.reset();
+        await up({}, { refresh: true });
     });
 
     it("`--replace` of a grant is refused, with or without `--target`", async () => {
