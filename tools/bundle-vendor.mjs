@@ -12,7 +12,8 @@ export const DEPENDENCIES = Object.keys(dependencies);
 /** Packages that only the Lambda functions load. Lambda's runtime provides them. */
 const PROVIDED_BY_LAMBDA = ["@aws-sdk/client-ssm"];
 /** Clients of AWS that are too large to ship in full. */
-const PARTIAL_CLIENTS = /^@aws-sdk\/client-(auto-scaling|cloudhsm-v2|ec2|elastic-load-balancing-v2|iam|kms|sts)$/;
+const PARTIAL_CLIENTS =
+    /^@aws-sdk\/client-(auto-scaling|cloudhsm-v2|ec2|elastic-load-balancing-v2|iam|kms|sts)$/;
 const runtimePackages = new Set([
     ...Object.keys({ ...dependencies, ...peerDependencies }),
     ...PROVIDED_BY_LAMBDA,

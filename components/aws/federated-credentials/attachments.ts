@@ -12,7 +12,7 @@ import { UNKNOWN } from "../../../provider/engine/resource";
 import { mapValues } from "../../../provider/shared/group-by";
 import type { OtherDrift } from "../../shared/drift/drift";
 import type { Setting } from "../../shared/access/gains";
-import { digestValues } from "../../shared/access/grant-values";
+import { digestValues } from "../../shared/drift/grant-values";
 import { readList } from "../../shared/access/setting-values";
 import { readStoredAccess, type StoredAccess } from "../../shared/access/stored-access";
 import type { GrantOrder } from "../../shared/completion";

@@ -12,7 +12,7 @@ import type { ComponentContext } from "../component-context";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
 import { findDeployed, resolveInputs, type Grant } from "../drift/grants";
-import { ACCESS_PROPERTIES, digestValues, predatesChange, type GrantChange } from "./grant-values";
+import { ACCESS_PROPERTIES, digestValues, predatesChange, type GrantChange } from "../drift/grant-values";
 
 /** For each value that a grant has, the input that led to it. Both are digests. A transform makes the two differ. */
 const appliedSchema = z.string().transform(tryParseJson).pipe(z.record(z.string(), z.string())).catch({});

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { COMPARED_PROPERTIES } from "../../../provider/shared/access/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { tryParseJson } from "../../../provider/shared/json";
-import { ACCESS_PROPERTIES, digestValues } from "../access/grant-values";
+import { ACCESS_PROPERTIES, digestValues } from "./grant-values";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { hasRealEngine } from "../../../provider/engine/classes/engine";
 import { lookUpIsRefreshed } from "../../../provider/engine/classes/refusal";
 import { formatItems } from "../../../provider/shared/access/text";
-import { digestValues } from "../access/grant-values";
+import { digestValues } from "./grant-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { DeployedChild } from "../state/find-deployment";
 import { findDeployed, type Grant } from "./grants";

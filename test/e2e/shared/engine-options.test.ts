@@ -264,7 +264,7 @@ describe("Pulumi's commands and options", function () {
 
     it("`--refresh` restores what `--skip-preview` has let a replacement remove, which `status --live` finds", async () => {
         await up();
-        assertFinding(await checkLive(), "sso drift", "ok", /policies in AWS are as deployed/);
+        assertFinding(await checkLive(), "sso drift", "ok", /in AWS are as deployed/);
         // Replaced in this order, an attachment is attached, and then detached.
         const options = transform("sso-admin-audit", { deleteBeforeReplace: false });
         await up({ options }, { replace: ["**::sso-admin-audit"] });

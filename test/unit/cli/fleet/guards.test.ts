@@ -36,6 +36,7 @@ function createStack(name: string): Promise<Stack> {
         operations.push(`${operation} ${name}`);
         duringOperation(options);
         options.signal?.throwIfAborted();
+        return Promise.resolve();
     };
     const methods = ["preview", "up", "refresh", "destroy"].map((operation) => [
         operation,

@@ -59,7 +59,9 @@ test.each([
     ["oopp", `attention: The newest snapshot, ${idOf(2)}`],
     ["popo", `ok: The newest snapshot, ${idOf(4)}`],
 ])("a job of 0.6.0 answers for that release's snapshots alone, after %s", async (history, finding) => {
-    const unnamed = JSON.parse(JSON.stringify(resources).replaceAll(`"${savedBy}"`, '""'));
+    const unnamed = JSON.parse(
+        JSON.stringify(resources).replaceAll(`"${savedBy}"`, '""'),
+    ) as typeof resources;
     expect((await check(await fillFolder(history, ORIGINS), unnamed))[0]).toMatch(finding);
 });
 

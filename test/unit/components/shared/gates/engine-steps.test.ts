@@ -1,7 +1,7 @@
 /** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { ACCESS_PROPERTIES } from "../../../../../components/shared/access/grant-values";
+import { ACCESS_PROPERTIES } from "../../../../../components/shared/drift/grant-values";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/exported-state";
 import { findHoldings } from "../../../../../provider/engine/stack-export";
 import { deploy, type TestStack } from "../../../../../sdk/testing";

@@ -1,6 +1,6 @@
 /** Which values of a grant count as the planned ones, and which show that it is as it was before a change. */
 import { expect, test } from "@jest/globals";
-import { digestValues, predatesChange } from "../../../../../components/shared/access/grant-values";
+import { digestValues, predatesChange } from "../../../../../components/shared/drift/grant-values";
 import { markPolicy } from "../../../../../components/vault/ownership/decision";
 import { toRole } from "../../../../support/shared/access";
 

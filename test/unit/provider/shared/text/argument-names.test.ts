@@ -13,7 +13,7 @@ const names = listPropertyNames(readGeneratedSchema());
 const EXCEPTIONS = [
     // Lists of names, separated by spaces.
     "components/aws/federated-credentials/look-up.ts",
-    "components/shared/access/grant-values.ts",
+    "components/shared/drift/grant-values.ts",
     "components/shared/arguments/no-value.ts",
     "components/shared/drift/drift.ts",
     "components/shared/drift/writes.ts",

@@ -167,5 +167,6 @@ test.each([
     await expect(run({}, { ...serveLink(5), DescribeLaunchTemplateVersions: template })).rejects.toThrow(
         reason,
     );
-    expect(listChanges()).toEqual(changes);
+    // The link has moved the clock, and the SDK may repeat a refused call after it has corrected for that.
+    expect([...new Set(listChanges())]).toEqual(changes);
 });
