@@ -6,7 +6,7 @@ import { getSelectedProfile, type ProfileSettings } from "../aws-profiles";
 import { PortcullisError } from "../errors";
 import { sanitizeLine } from "../text/one-line";
 
-interface AwsCredentials {
+export interface AwsCredentials {
     readonly accessKeyId: string;
     readonly secretAccessKey: string;
     readonly expiration?: Date;
