@@ -39,7 +39,8 @@ export async function runSetup(args: ParsedArgs): Promise<string> {
         path,
         { now: () => new Date(), sleep: setTimeout },
         async (before = "") => {
-            const { text, profiles: result } = await planProfiles(before, path, setup);
+            // The AWS CLI cannot read a file that starts with a byte order mark.
+            const { text, profiles: result } = await planProfiles(before.replace(/^\uFEFF/, ""), path, setup);
             return { text, write: [], remove: [], result };
         },
     );

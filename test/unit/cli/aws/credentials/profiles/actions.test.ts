@@ -99,6 +99,12 @@ describe("setup", () => {
         expect(readFileSync(config + suffix, "utf8").startsWith(text)).toBe(true);
     });
 
+    test("drops a byte order mark, with which the AWS CLI reads no profile", async () => {
+        writeFileSync(config, "\uFEFF[default]\n");
+        await setUp("--role", ROLE);
+        expect(readConfig()).toMatch(/^\[default\]\n/);
+    });
+
     test("uses a name that has only preferences", async () => {
         writeFileSync(config, "[default]\nregion = us-east-2\n");
         await setUp("--profile=default");
