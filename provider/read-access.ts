@@ -1,7 +1,7 @@
 /** Reads from a stack's resources who gets in at each component's gates, and what expires there. */
 import { z } from "zod";
 import { describeQuorumAccess } from "./cloudhsm/access";
-import { hasEncrypted } from "./engine/exported-state";
+import { hasEncrypted } from "./engine/state/exported-state";
 import {
     filterByToken,
     findOwner,
@@ -11,7 +11,7 @@ import {
     type Owner,
     type StoredResource,
     type UnreadResource,
-} from "./engine/stored-resources";
+} from "./engine/state/stored-resources";
 import { readOutscaleAccounts } from "./outscale/stored-access/read-accounts";
 import { readSignedExpiries } from "./pki/history/expiries";
 import { mapEntries, readCondition, type Access, type Entry, type Expiry } from "./shared/access/gate";

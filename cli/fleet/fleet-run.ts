@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { PortcullisError } from "../../provider/shared/errors";
 import { driveFleet, readFleet, type FleetOperation, type RolloutRules } from "../../sdk/fleet";
-import { createDisplay, createJsonDisplay } from "../../sdk/fleet/display";
+import { createDisplay, createJsonDisplay } from "../../sdk/fleet/output/display";
 import { selectAccounts } from "../../sdk/fleet/select";
 
 export interface RunFlags extends Partial<RolloutRules> {

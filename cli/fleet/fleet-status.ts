@@ -1,7 +1,7 @@
 /** Runs `portcullis fleet status`, which exports the state of each account's stack and reports on all of them. */
 import { availableParallelism } from "node:os";
 import pLimit from "p-limit";
-import { parseStateDetails } from "../../provider/engine/exported-state";
+import { parseStateDetails } from "../../provider/engine/state/exported-state";
 import { PortcullisError } from "../../provider/shared/errors";
 import { toShortLine } from "../../provider/shared/text/one-line";
 import { collectFailureReasons, maskSecrets } from "../../sdk/fleet/failures";

@@ -2,7 +2,7 @@
 import { GATE_TYPES } from "../../provider/catalogue";
 import { parseUrn } from "../../provider/engine/engine-names";
 import { hasSign, splitMark, type Mark } from "../../provider/shared/text/marks";
-import { MACHINE_WARNING } from "../../sdk/fleet/messages";
+import { MACHINE_WARNING } from "../../sdk/fleet/output/messages";
 import { DIFF_STEP, splitBlocks, VIOLATION, type Block } from "./preview-blocks";
 import { readLog } from "./preview-log";
 

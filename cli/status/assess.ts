@@ -1,5 +1,5 @@
 /** Builds the report of `portcullis status` from a stack's state. */
-import type { ExportedState, StateDetails } from "../../provider/engine/exported-state";
+import type { ExportedState, StateDetails } from "../../provider/engine/state/exported-state";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { checkSubjects, listFindings } from "./findings";

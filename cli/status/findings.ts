@@ -4,11 +4,11 @@ import {
     parseResourceName,
     type ExportedResource,
     type StateDetails,
-} from "../../provider/engine/exported-state";
-import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
+} from "../../provider/engine/state/exported-state";
+import { filterByToken, parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
-import { listClauses } from "../../provider/shared/iam-statements";
+import { listClauses } from "../../provider/shared/iam/statements";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { locatePage } from "../../provider/shared/manual";
 import type { ListChildren } from "./gates";

@@ -1,7 +1,7 @@
 /** Finds the secret ids that VaultPki has replaced, and that still sign in. */
 import { z } from "zod";
-import type { StateDetails } from "../../provider/engine/exported-state";
-import { parseComponentUrn } from "../../provider/engine/stored-resources";
+import type { StateDetails } from "../../provider/engine/state/exported-state";
+import { parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import { formatDestroyCommand, readGeneration, secretIdsOutputSchema } from "../../provider/vault/secret-ids";
 import type { ListChildren } from "./gates";
 import type { Finding } from "./report";

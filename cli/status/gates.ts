@@ -1,7 +1,7 @@
 /** Reports who gets in at a gate, with the rights and lifetimes that the component's stored children add to its record. */
 import { formatWholeSeconds } from "../../provider/shared/duration";
-import { hasEncrypted, type ExportedResource } from "../../provider/engine/exported-state";
-import { parseComponentUrn } from "../../provider/engine/stored-resources";
+import { hasEncrypted, type ExportedResource } from "../../provider/engine/state/exported-state";
+import { parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import {
     isFullyKnown,
     listValidEntries,

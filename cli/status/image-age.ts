@@ -1,7 +1,7 @@
 /** Reports the age of each Vault cluster's machine image, because only a new image patches its nodes. */
-import type { StateDetails } from "../../provider/engine/exported-state";
+import type { StateDetails } from "../../provider/engine/state/exported-state";
 import { mapNamings } from "../../provider/engine/engine-names";
-import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
+import { filterByToken, parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import { imageAgeSchema, type ImageAge } from "../../provider/vault/nodes/image-age";
 import { locatePage } from "../../provider/shared/manual";
 import { nameArgument, withNaming } from "../../provider/shared/text/naming";

@@ -1,11 +1,15 @@
 /** Lists the ways in that no gate has, such as recovery shares and the seal key, from the stored resources' outputs. */
 import { dropConstantConditions } from "../../provider/aws/claims";
-import { hasEncrypted, type ExportedResource, type StateDetails } from "../../provider/engine/exported-state";
-import { filterByToken, findOwner, parseComponentUrn } from "../../provider/engine/stored-resources";
+import {
+    hasEncrypted,
+    type ExportedResource,
+    type StateDetails,
+} from "../../provider/engine/state/exported-state";
+import { filterByToken, findOwner, parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, readCondition, type Gate } from "../../provider/shared/access/gate";
 import { matchesAny } from "../../provider/shared/access/patterns";
-import { formatCondition, listClauses } from "../../provider/shared/iam-statements";
+import { formatCondition, listClauses } from "../../provider/shared/iam/statements";
 import { initializationSchema } from "../../provider/vault/initialization/inputs";
 import { parsePgpKey, readPgpName } from "../../provider/vault/initialization/pgp";
 import { WHOLE_STACK } from "./findings";

@@ -1,5 +1,5 @@
 /** Reads the access of a stack's components so that nothing in it is derived from a secret, except dates and counts. */
-import type { StateDetails } from "../../provider/engine/exported-state";
+import type { StateDetails } from "../../provider/engine/state/exported-state";
 import { readAccess, type ComponentAccess } from "../../provider/read-access";
 import type { Access, Entry, Expiry, Gate } from "../../provider/shared/access/gate";
 import { locatePage } from "../../provider/shared/manual";

@@ -1,5 +1,5 @@
 /** Runs `portcullis status`: reads the state, prints the report, and sets the exit code. */
-import { parseStateDetails } from "../../provider/engine/exported-state";
+import { parseStateDetails } from "../../provider/engine/state/exported-state";
 import { LIMITS } from "../../provider/shared/input/limits";
 import { parseAtOption } from "../outscale/access/at-option";
 import { readText } from "../shared/files";

@@ -1,6 +1,6 @@
 /** Finds the unfinished deployments and changes that no AccessRecord tells of. */
-import { parseResourceName, type StateDetails } from "../../provider/engine/exported-state";
-import { filterByToken, parseComponentUrn } from "../../provider/engine/stored-resources";
+import { parseResourceName, type StateDetails } from "../../provider/engine/state/exported-state";
+import { filterByToken, parseComponentUrn } from "../../provider/engine/state/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { nameArgument, withNaming } from "../../provider/shared/text/naming";

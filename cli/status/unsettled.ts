@@ -5,9 +5,9 @@ import {
     parseResourceName,
     type ExportedState,
     type StateDetails,
-} from "../../provider/engine/exported-state";
+} from "../../provider/engine/state/exported-state";
 import { formatRefreshCommand, listUnfinished } from "../../provider/engine/progress";
-import { filterByToken } from "../../provider/engine/stored-resources";
+import { filterByToken } from "../../provider/engine/state/stored-resources";
 import type { ComponentAccess } from "../../provider/read-access";
 import {
     parseAttempt,

@@ -1,7 +1,7 @@
 /** Keeps a service account that a component has created, once the program says that it exists already. */
 import type * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../shared/arguments/type-guards";
-import type { ServiceAccountName } from "../shared/iam-policies";
+import type { ServiceAccountName } from "../shared/iam/policies";
 import { createKubernetesLoader } from "../shared/kubernetes";
 import type { DeployedContext } from "../shared/labels";
 

@@ -1,8 +1,8 @@
 /** Creates the EventBridge rules with which components notify an SNS topic, and their roles (docs/adr/0069). */
 import * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type AlarmContext } from "./cloudwatch";
-import { policyDocument, viaServiceCondition, type ArnScope, type PolicyDocument } from "./iam-policies";
-import { createRole, createRolePolicy } from "./iam-role";
+import { policyDocument, viaServiceCondition, type ArnScope, type PolicyDocument } from "./iam/policies";
+import { createRole, createRolePolicy } from "./iam/role";
 
 interface RoleContext extends AlarmContext {
     /** The account and region of the rules. */

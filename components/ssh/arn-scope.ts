@@ -1,6 +1,6 @@
 /** Looks up the AWS provider's account, partition and region, for the ARNs in a component's policies. */
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../shared/iam-policies";
+import type { ArnScope } from "../shared/iam/policies";
 import type { Aws } from "./packaged-function";
 
 /** @param aws loads a module of @pulumi/aws on demand */

@@ -6,7 +6,7 @@ import { buildInstanceEventPattern } from "../../workloads/ssh/workers/instance-
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import { listDependencies, type Children } from "../shared/chain";
 import type { ComponentContext } from "../shared/component-context";
-import { createRolePolicy } from "../shared/iam-role";
+import { createRolePolicy } from "../shared/iam/role";
 import { buildQueuePolicy, buildReceivePolicy } from "./function-policies";
 import type { Aws } from "./packaged-function";
 

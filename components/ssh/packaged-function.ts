@@ -12,12 +12,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../provider/shared/errors";
 import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
-import type { PolicyDocument } from "../shared/iam-policies";
+import type { PolicyDocument } from "../shared/iam/policies";
 import { listDependencies, type Children } from "../shared/chain";
 import { GrantOrder } from "../shared/completion";
 import type { ComponentContext } from "../shared/component-context";
 import type { InputGate } from "../shared/guard";
-import { createRole, createRolePolicy } from "../shared/iam-role";
+import { createRole, createRolePolicy } from "../shared/iam/role";
 import type { DeployedContext } from "../shared/labels";
 
 /** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */

@@ -6,7 +6,7 @@ import { topicArnField } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
 import { TOPIC_ARN } from "../shared/arguments/aws-fields";
 import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/event-rules";
-import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam-policies";
+import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam/policies";
 import { withMockFallback } from "../shared/mock-fallback";
 import type { VaultAlarmsArgs } from "./alarm-args";
 

@@ -7,9 +7,9 @@ import { EnforcementHistory, isAdmitted, type Caller } from "./enforcement";
 import { errorResponse, gatewayErrors, Refusal, type EmulatedResponse } from "./refusals";
 import { isCall } from "./requests";
 import { isCallAllowed } from "./permissions";
-import { initialState, type AccountSeed } from "./seed";
-import type { AccessKeyRecord, AccountState, ApiAccessRuleRecord, CaRecord } from "./state";
-import { readStateFile, writeStateFile } from "./state-file";
+import { initialState, type AccountSeed } from "./state/seed";
+import type { AccessKeyRecord, AccountState, ApiAccessRuleRecord, CaRecord } from "./state/state";
+import { readStateFile, writeStateFile } from "./state/state-file";
 
 export interface OutscaleAccountOptions extends AccountSeed {
     /** Default: the system clock. */

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { readFileText } from "../../provider/shared/input/file-text";
 import { parseJson } from "../../provider/shared/input/json";
 import { LIMITS } from "../../provider/shared/input/limits";
-import { replaceFile } from "./state-file";
+import { replaceFile } from "./state/state-file";
 
 /** OUTSCALE keeps a log entry for 32 days (user guide, "About OMS"). */
 const RETENTION_MS = 32 * 86_400_000;

@@ -4,7 +4,7 @@
  */
 import { rangeContains } from "./addresses";
 import { parseClientCertificate, readPem, isAcceptedByCa, type ParsedCertificate } from "./certificates";
-import type { AccountState, ApiAccessRuleRecord, CaRecord } from "./state";
+import type { AccountState, ApiAccessRuleRecord, CaRecord } from "./state/state";
 
 /** A caller, as the API sees it. */
 export interface Caller {

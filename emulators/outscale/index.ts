@@ -5,4 +5,4 @@ export { Faults, type CallPhase, type CallSelector } from "./faults";
 export { SOURCE_HEADER, type RecordedCall } from "./handler";
 export type { EmulatedResponse } from "./refusals";
 export { startOutscaleEmulator, type RunningEmulator } from "./server";
-export type { AccessKeyRecord, AccountState, ApiAccessRuleRecord, CaRecord } from "./state";
+export type { AccessKeyRecord, AccountState, ApiAccessRuleRecord, CaRecord } from "./state/state";

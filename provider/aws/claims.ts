@@ -3,7 +3,7 @@
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_iam-condition-keys.html#condition-keys-wif
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awssecuritytokenservice.html
  */
-import type { Clause, PolicyCondition } from "../shared/iam-statements";
+import type { Clause, PolicyCondition } from "../shared/iam/statements";
 
 /** Names of claims, with spaces between them. */
 interface Claims {

@@ -3,7 +3,7 @@ import type { z } from "zod";
 import { Latch } from "../shared/latch";
 import { memoize } from "../shared/memo";
 import { STACK_PROVIDER_NAME } from "./engine-names";
-import type { ExportedResource } from "./exported-state";
+import type { ExportedResource } from "./state/exported-state";
 
 /** What the program has read of the stack's OUTSCALE resources. The engine does not tell it which provider has which. */
 export interface DeployedAccounts {

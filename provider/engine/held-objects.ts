@@ -2,7 +2,7 @@
 import { PortcullisError } from "../shared/errors";
 import { shellQuote } from "../shared/text/shell-quote";
 import { parseUrn } from "./engine-names";
-import type { Holding } from "./stack-export";
+import type { Holding } from "./state/stack-export";
 import { quoteArgument } from "../shared/text/naming";
 
 const RETAIN = `(.deployment.resources[] | select(.urn | IN($ARGS.positional[]))) += {"retainOnDelete": true, "protect": false}`;

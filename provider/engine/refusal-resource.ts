@@ -10,7 +10,7 @@ import {
     getRefreshedId,
     type Holdings,
     type RefreshSigns,
-} from "./stack-export";
+} from "./state/stack-export";
 
 const schema = z.object({ message: z.string() });
 type Inputs = z.infer<typeof schema>;

@@ -1,6 +1,6 @@
 /** Holds the state that all OUTSCALE resources share during one Pulumi run, in the provider process. */
 import type { Declarations } from "../engine/declarations";
-import type { ExportedResource } from "../engine/exported-state";
+import type { ExportedResource } from "../engine/state/exported-state";
 import { Latch } from "../shared/latch";
 import { memoizeWeak } from "../shared/memo";
 import type { ClientCertificate } from "./api/client";

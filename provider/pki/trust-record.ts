@@ -3,7 +3,7 @@ import { z } from "zod";
 import { storeInputs } from "../shared/stored-inputs";
 import { checkInputs } from "../engine/inputs";
 import type { ResourceType } from "../engine/resource";
-import { listDependentsOfDeleted } from "../engine/stack-export";
+import { listDependentsOfDeleted } from "../engine/state/stack-export";
 import { PortcullisError } from "../shared/errors";
 import { joinNamesTruncated } from "../shared/text/join-names";
 import { nameArgument } from "../shared/text/naming";

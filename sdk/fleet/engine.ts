@@ -16,7 +16,7 @@ import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
-import { isRefusalEvent, findAccessTables, findWarnings, readMark } from "./messages";
+import { isRefusalEvent, findAccessTables, findWarnings, readMark } from "./output/messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
 import { LIMITS } from "../../provider/shared/input/limits";

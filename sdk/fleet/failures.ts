@@ -1,6 +1,6 @@
 /** Extracts error messages from a failed Pulumi run for one of a fleet's accounts, and decides whether to retry. */
 import type { PolicyEvent } from "@pulumi/pulumi/automation";
-import { parseResourceName } from "../../provider/engine/exported-state";
+import { parseResourceName } from "../../provider/engine/state/exported-state";
 import { redactSecrets } from "../../provider/shared/text/redaction";
 import { removeMark, splitMark } from "../../provider/shared/text/marks";
 

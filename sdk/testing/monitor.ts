@@ -6,9 +6,9 @@ import type {
     RegisterResourceRequest,
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { parseResourceName } from "../../provider/engine/exported-state";
+import { parseResourceName } from "../../provider/engine/state/exported-state";
 import { OWNER_LOOKUP_ID } from "../../provider/engine/engine-names";
-import { findHoldings } from "../../provider/engine/stack-export";
+import { findHoldings } from "../../provider/engine/state/stack-export";
 import { DeploymentError, isError } from "./deployment-error";
 import type { Run } from "./run";
 import { messages, Struct } from "./sdk-internals";

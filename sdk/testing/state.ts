@@ -1,5 +1,5 @@
 /** Defines what a mocked stack remembers from one deployment to the next. */
-import type { ExportedResource } from "../../provider/engine/exported-state";
+import type { ExportedResource } from "../../provider/engine/state/exported-state";
 import type { AccountState } from "./services/outscale";
 import { revealSecrets, type Properties } from "./values";
 

@@ -2,7 +2,7 @@
 import { createSessionFolder } from "../session/cache";
 import { SessionStore } from "../session/store";
 import { SignInFailed } from "../sign-in/failure";
-import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
+import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/iam/arn";
 import { parseChoice, buildRequest, type ParsedArgs } from "./flags";
 import { signInForRoles } from "./sign-in";
 import { watchCallerExit, withSignInTimeout } from "./renew-session";

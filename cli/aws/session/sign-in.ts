@@ -1,5 +1,5 @@
 /** Gets temporary AWS credentials: signs the user in, chooses the role, assumes it, and checks the session's length. */
-import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
+import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/iam/arn";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { SignInFailed } from "../sign-in/failure";
 import type { Prompter, IdentityProof } from "../sign-in/identity-provider";

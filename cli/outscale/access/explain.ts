@@ -15,7 +15,7 @@ import { isOutscaleResource, readState, type StateAccess } from "../explain/read
 import type { AccessReport, AccountName } from "../explain/report";
 import { LIMITS } from "../../../provider/shared/input/limits";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { parseExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
+import { parseExportedState, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import { resolveAccountSettings, type AccountFlags } from "./account-settings";
 import { describeFile, invalidFlagError, readText } from "../../shared/files";
 import { withWaitIndicator } from "../../shared/terminal/waiting";

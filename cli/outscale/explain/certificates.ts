@@ -1,5 +1,5 @@
 /** Reports which rules accept each client certificate that a state knows, including the replaced ones. */
-import type { StoredResource } from "../../../provider/engine/stored-resources";
+import type { StoredResource } from "../../../provider/engine/state/stored-resources";
 import { acceptsCertificate } from "../../../provider/outscale/certificates/admission";
 import { toAccountAccess } from "../../../provider/outscale/lockout/account-access";
 import { readAccounts } from "../../../provider/outscale/stored-access/read-accounts";

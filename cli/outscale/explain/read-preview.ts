@@ -1,7 +1,7 @@
 /** Extracts the steps that concern OUTSCALE's access rules from the output of `pulumi preview --json`. */
 import { z } from "zod";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
-import { parseResourceName } from "../../../provider/engine/exported-state";
+import { parseResourceName } from "../../../provider/engine/state/exported-state";
 import { parseJson } from "../../../provider/shared/input/json";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { toShortLine } from "../../../provider/shared/text/one-line";

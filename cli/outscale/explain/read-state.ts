@@ -9,7 +9,7 @@ import {
     ENCRYPTED_VALUE,
     type ExportedResource,
     type ExportedState,
-} from "../../../provider/engine/exported-state";
+} from "../../../provider/engine/state/exported-state";
 import type { ApiRule } from "../../../provider/outscale/lockout/account-access";
 import { apiAccessRule } from "../../../provider/outscale/rule/api-access-rule";
 import { apiAccessRuleRecord } from "../../../provider/outscale/rule/api-access-rule-record";

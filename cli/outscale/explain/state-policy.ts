@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parseValidItems } from "../../../provider/engine/declarations";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import type { ApiAccessPolicy } from "../../../provider/outscale/api/objects";
 import { apiAccessPolicy } from "../../../provider/outscale/policy/api-access-policy";
 import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";

@@ -1,7 +1,7 @@
 /** Asks the services behind a stack how they are doing, for `portcullis status --live`. It changes nothing. */
 import { setMaxListeners } from "node:events";
 import { createAwsApi } from "../../../provider/aws/api/calls";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import { raceWithAbort } from "../../../provider/shared/abortable";
 import { PortcullisError } from "../../../provider/shared/errors";
 import {

@@ -5,7 +5,7 @@ import { connectHsm } from "../../../provider/cloudhsm/connect";
 import { approvalPolicySchema } from "../../../provider/cloudhsm/quorum/policy";
 import { planQuorum, type ApproverObstacle } from "../../../provider/cloudhsm/quorum/quorum-plan";
 import { readClusterState } from "../../../provider/cloudhsm/session";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { filterByType, parseOutputs } from "./deployed";
 import { changed, judgeObservations } from "./drift";

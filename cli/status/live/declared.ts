@@ -6,8 +6,8 @@ import {
     parseResourceName,
     type ExportedResource,
     type StateDetails,
-} from "../../../provider/engine/exported-state";
-import { parseComponentUrn } from "../../../provider/engine/stored-resources";
+} from "../../../provider/engine/state/exported-state";
+import { parseComponentUrn } from "../../../provider/engine/state/stored-resources";
 import { declaredGrantSchema, GRANT_INPUTS, ROLE_PROPERTIES } from "../../../provider/shared/access/record";
 import { tryParseJson } from "../../../provider/shared/json";
 import { groupBy } from "../../../provider/shared/group-by";

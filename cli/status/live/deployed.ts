@@ -6,11 +6,11 @@ import {
     hasEncrypted,
     parseResourceName,
     type ExportedResource,
-} from "../../../provider/engine/exported-state";
+} from "../../../provider/engine/state/exported-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { groupBy } from "../../../provider/shared/group-by";
-import { parseComponentUrn } from "../../../provider/engine/stored-resources";
+import { parseComponentUrn } from "../../../provider/engine/state/stored-resources";
 
 export interface DeployedComponent {
     readonly name: string;

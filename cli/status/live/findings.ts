@@ -1,5 +1,5 @@
 /** Runs the checks of `portcullis status --live` so that no finding quotes a secret of the state. */
-import type { StateDetails } from "../../../provider/engine/exported-state";
+import type { StateDetails } from "../../../provider/engine/state/exported-state";
 import { checkLive, type LiveOptions } from "./check-live";
 import type { Finding, State } from "../report";
 

@@ -1,6 +1,6 @@
 /** Compares the access keys of a live OUTSCALE account with the states and dates that a program has given them. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import {
     listKeysIfUserExists,
     listVisibleKeys,

@@ -1,6 +1,6 @@
 /** Compares the access rules, CAs, policy and keys of a live OUTSCALE account with what a program has declared. */
 import { z } from "zod";
-import { parseResourceName, type ExportedResource } from "../../../provider/engine/exported-state";
+import { parseResourceName, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import { createOutscaleApi, type OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";

@@ -1,7 +1,7 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
 import type { AccountFlags } from "../../outscale/access/account-settings";
 import type { AwsApi } from "../../../provider/aws/api/calls";
-import { EncryptedOutput, type StateDetails } from "../../../provider/engine/exported-state";
+import { EncryptedOutput, type StateDetails } from "../../../provider/engine/state/exported-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { Finding } from "../report";
 

@@ -25,12 +25,12 @@ import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
 import type { Setting } from "../../shared/access/gains";
 import { readList } from "../../shared/access/setting-values";
-import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption";
+import { describeDeployed, describePlanned, listAdoptionWarnings, listRemovals } from "./adoption/adoption";
 import type { CheckContext } from "./context";
 import { readDeclared, type Declared } from "./declared";
 import { filterRoles, readProvider } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
-import { listMissingClients, readExisting, type Existing } from "./existing";
+import { listMissingClients, readExisting, type Existing } from "./adoption/existing";
 import type { AdoptedRoles } from "./leaving-roles";
 import {
     describeRights,

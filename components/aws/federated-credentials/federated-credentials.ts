@@ -10,7 +10,7 @@ import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import type { FederationContext } from "./context";
 import { createRoleLookup } from "./deployer";
-import { refuseTakenProvider } from "./existing";
+import { refuseTakenProvider } from "./adoption/existing";
 import { findAdoptedRoles } from "./leaving-roles";
 import { createFederationSchema, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";

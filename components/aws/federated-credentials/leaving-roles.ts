@@ -8,7 +8,7 @@ import { readStoredAccess } from "../../shared/access/stored-access";
 import { readLastOutputs } from "../../shared/state/read-state";
 import type { CheckContext } from "./context";
 import { filterRoles } from "./deployed-access";
-import { isUnmanaged } from "./existing";
+import { isUnmanaged } from "./adoption/existing";
 import { ROLE_TYPE } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
 import { listKnownTexts } from "./trust";

@@ -5,7 +5,7 @@ import {
     type NotActionStatement,
     type PolicyDocument,
     type Statement,
-} from "../../shared/iam-policies";
+} from "../../shared/iam/policies";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
 import { nameArgument } from "../../../provider/shared/text/naming";

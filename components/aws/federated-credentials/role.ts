@@ -12,7 +12,7 @@ import type { FederationSettings, RoleSettings } from "./schema";
 import { selectConditions } from "./trust";
 import { buildOidcTrust, buildSamlTrust } from "./policies";
 import { isPlain, orUnknown } from "../../shared/arguments/plain-values";
-import { createRole, mergeTags } from "../../shared/iam-role";
+import { createRole, mergeTags } from "../../shared/iam/role";
 import { ROLE_TYPE, selectBoundary } from "./rights";
 import { createChildReader, type Setting } from "../../shared/access/gains";
 import { readLifetime, readText } from "../../shared/access/setting-values";

@@ -1,7 +1,7 @@
 /** Defines the defaults and limits of FederatedCredentials' arguments. */
 import { z } from "zod";
 import { listClaims } from "../../../provider/aws/claims";
-import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/arn";
+import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/iam/arn";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { isPlainObject } from "../../../provider/shared/text/mask-arguments";
 import {

@@ -17,7 +17,7 @@ import {
 import { isObject } from "../../shared/arguments/type-guards";
 import { isReady, WAIT_ANNOTATIONS } from "../readiness";
 import { compareRole, type WorkloadRole } from "../role-gains";
-import { getAcmeIssuerName } from "./acme";
+import { getAcmeIssuerName } from "./issuers/acme";
 import { resolveCertManager, setsAmbientFlag } from "./cert-manager-settings";
 import type { IssuerDefinition } from "./issuer";
 import { getAcmeLimits } from "./profiles";

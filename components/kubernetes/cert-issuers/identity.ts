@@ -6,13 +6,13 @@ import {
     podIdentityTrustPolicy,
     type PolicyDocument,
     type ServiceAccountName,
-} from "../../shared/iam-policies";
+} from "../../shared/iam/policies";
 import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
-import { getDnsServiceAccount } from "./acme";
+import { getDnsServiceAccount } from "./issuers/acme";
 import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
-import { createRole, createRolePolicy } from "../../shared/iam-role";
+import { createRole, createRolePolicy } from "../../shared/iam/role";
 import type { WorkloadRole } from "../role-gains";
 import { spellArgument } from "../../../provider/shared/text/naming";
 

@@ -7,8 +7,8 @@ import { mapOf, schemaFor, type Settings } from "../../shared/arguments/schema";
 import { alertRuleFields, type AlertRuleArgs } from "../alerts";
 import { isSubdomain } from "../api/names";
 import { readinessFields } from "../readiness";
-import { getAcmeIssuerName, getDnsServiceAccount } from "./acme";
-import { createAcmeSchema } from "./acme-schema";
+import { getAcmeIssuerName, getDnsServiceAccount } from "./issuers/acme";
+import { createAcmeSchema } from "./issuers/acme-schema";
 import type { CertIssuersArgs } from "./args";
 import {
     buildChartValues,
@@ -21,8 +21,8 @@ import {
     setsAmbientFlag,
     type CertManagerArgs,
 } from "./cert-manager-settings";
-import { getVaultServiceAccount } from "./vault";
-import { createVaultIssuerSchema } from "./vault-schema";
+import { getVaultServiceAccount } from "./issuers/vault";
+import { createVaultIssuerSchema } from "./issuers/vault-schema";
 import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export type IssuersArgs = Omit<CertIssuersArgs, "certManager"> & { certManager?: CertManagerArgs };

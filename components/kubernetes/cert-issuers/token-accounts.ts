@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import type { ServiceAccountName } from "../../shared/iam-policies";
+import type { ServiceAccountName } from "../../shared/iam/policies";
 import { createLabelAliases } from "../../shared/labels";
 import { dependOnInstallation, type IssuersContext } from "./context";
 import { retainDeployedAccount } from "../existing-account";

@@ -1,7 +1,7 @@
 /** Handles the URNs and aliases of AccountMfa components, so that a renamed or moved component is recognised. */
 import * as pulumi from "@pulumi/pulumi";
 import { oncePerRun } from "../../../provider/engine/classes/engine";
-import { parseResourceName } from "../../../provider/engine/exported-state";
+import { parseResourceName } from "../../../provider/engine/state/exported-state";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { resolveAliasUrns } from "../../shared/state/last-deployment";
 

@@ -1,6 +1,6 @@
 /** Defines the fields for AWS's names, ids and ARNs that several components take. */
 import { z } from "zod";
-import { isOidcProviderArn, isRoleArn } from "../../../provider/shared/arn";
+import { isOidcProviderArn, isRoleArn } from "../../../provider/shared/iam/arn";
 import { isRegion } from "../../../provider/shared/region";
 import { textField } from "./fields";
 import { allowNoValue } from "./schema";

@@ -1,7 +1,7 @@
 /** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
 import { createHash } from "node:crypto";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { normalizeLists } from "../../../provider/shared/iam-policy";
+import { normalizeLists } from "../../../provider/shared/iam/policy";
 import { tryParseJson } from "../../../provider/shared/json";
 import type { Entry } from "../../../provider/shared/access/gate";
 

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { PACKAGE, parseUrn } from "../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import type { PendingCreate } from "../../../provider/engine/stack-export";
+import type { PendingCreate } from "../../../provider/engine/state/stack-export";
 import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import {

@@ -1,6 +1,6 @@
 /** Decides which objects of an interrupted update nothing manages, and says how to delete them (docs/adr/0108). */
 import { parseUrn } from "../../../provider/engine/engine-names";
-import type { PendingCreate } from "../../../provider/engine/stack-export";
+import type { PendingCreate } from "../../../provider/engine/state/stack-export";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { inspectOutput, transformLast } from "../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { heldByOthersError } from "../../../provider/engine/held-objects";
-import type { Holding } from "../../../provider/engine/stack-export";
+import type { Holding } from "../../../provider/engine/state/stack-export";
 import { isDeferred } from "../arguments/type-guards";
 import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";

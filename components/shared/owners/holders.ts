@@ -10,7 +10,7 @@ import {
 } from "../../../provider/engine/classes/internals";
 import { readStackState, type DeployedResource } from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
-import type { Holding } from "../../../provider/engine/stack-export";
+import type { Holding } from "../../../provider/engine/state/stack-export";
 import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
 import { createAwsLoader } from "../aws";
 import { findDependencies } from "../output-dependencies";

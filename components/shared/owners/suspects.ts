@@ -5,7 +5,7 @@ import { isPluginProcess } from "../../../provider/engine/classes/plugin";
 import type { DeployedResource } from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import { heldByOthersError } from "../../../provider/engine/held-objects";
-import type { Holding, Holdings } from "../../../provider/engine/stack-export";
+import type { Holding, Holdings } from "../../../provider/engine/state/stack-export";
 import type { DeployedContext } from "../labels";
 import {
     isElsewhere,

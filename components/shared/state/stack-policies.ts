@@ -9,7 +9,7 @@ import { parseUrn } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { fromEngine } from "../../../provider/engine/unknown-sentinels";
-import { AWS_POLICY } from "../../../provider/shared/arn";
+import { AWS_POLICY } from "../../../provider/shared/iam/arn";
 import { valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import { findDependencies } from "../output-dependencies";

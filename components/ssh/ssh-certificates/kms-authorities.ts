@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { spkiToSshPublicKey } from "../../../workloads/ssh/certificates/kms-authority";
 import type { KmsAuthoritySettings } from "../../../workloads/ssh/certificates/settings";
-import type { ArnScope } from "../../shared/iam-policies";
+import type { ArnScope } from "../../shared/iam/policies";
 import type { ComponentContext } from "../../shared/component-context";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { aws } from "./aws";

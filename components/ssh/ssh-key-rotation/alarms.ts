@@ -7,7 +7,7 @@ import { createAlarm } from "../../shared/cloudwatch";
 import type { ComponentContext } from "../../shared/component-context";
 import { createRuleContext, forwardEventsToTopic } from "../../shared/event-rules";
 import type { InputGate } from "../../shared/guard";
-import type { ArnScope } from "../../shared/iam-policies";
+import type { ArnScope } from "../../shared/iam/policies";
 import { withMockFallback } from "../../shared/mock-fallback";
 import type { RotationAlarmsArgs } from "./args";
 import { aws } from "./aws";

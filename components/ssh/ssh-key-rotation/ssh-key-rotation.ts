@@ -29,7 +29,7 @@ import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { scheduleRotation } from "./triggers";
 import { GateComponent } from "../../shared/access/gate-component";
-import { createRolePolicy } from "../../shared/iam-role";
+import { createRolePolicy } from "../../shared/iam/role";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
 import { hashWorkerTag } from "../worker-arguments";
 

@@ -2,7 +2,7 @@
 import type { Table } from "@pulumi/aws/dynamodb/table";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../shared/iam-policies";
+import type { ArnScope } from "../../shared/iam/policies";
 import type { ComponentContext } from "../../shared/component-context";
 import { createWorkersTable } from "../packaged-function";
 import { aws } from "./aws";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { withPolicyCheck } from "../../shared/adopted-policies";
+import { withPolicyCheck } from "../../shared/iam/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { createInputGate } from "../../shared/guard";
 import { isObject } from "../../shared/arguments/type-guards";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { buildNodePolicy, buildNodeTrustPolicy, buildSessionManagerPolicy } from "./resources/policies";
 import { aws } from "./aws";
-import { createRole, createRolePolicy } from "../../shared/iam-role";
+import { createRole, createRolePolicy } from "../../shared/iam/role";
 import type { ClusterSettings } from "./schema";
 import { createEvidence } from "./audit/evidence";
 import { createLoadBalancer } from "./resources/balancer";

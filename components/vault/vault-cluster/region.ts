@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { orUnknown } from "../../shared/arguments/plain-values";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import type { ArnScope } from "../../shared/iam-policies";
+import type { ArnScope } from "../../shared/iam/policies";
 import type { VaultClusterArgs } from "./args";
 import { aws } from "./aws";
 import type { ClusterContext } from "./context";

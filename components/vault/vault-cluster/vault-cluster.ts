@@ -17,7 +17,7 @@ import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/facts";
-import { withPolicyCheck } from "../../shared/adopted-policies";
+import { withPolicyCheck } from "../../shared/iam/adopted-policies";
 import { withImports, type FindId } from "../../shared/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isPlain } from "../../shared/arguments/plain-values";

@@ -1,6 +1,6 @@
 /** Implements OUTSCALE's ReadAccounts call, which returns the caller's account ID. */
 import { createHash } from "node:crypto";
-import type { AccountState } from "../state";
+import type { AccountState } from "../state/state";
 import type { Call } from "./call";
 
 /**

@@ -1,7 +1,7 @@
 /** Defines an emulated OUTSCALE API call as a function from state and request to new state and response. */
 import type { ApiLog } from "../api-log";
 import type { CallName, RequestOf } from "../requests";
-import type { AccountState } from "../state";
+import type { AccountState } from "../state/state";
 
 export interface CallContext {
     /** Milliseconds since the Unix epoch. */

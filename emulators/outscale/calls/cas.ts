@@ -2,7 +2,7 @@
 import { readPem } from "../certificates";
 import { newId } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
-import type { AccountState, CaRecord } from "../state";
+import type { AccountState, CaRecord } from "../state/state";
 import { descriptionField, matchesFilter, type Call } from "./call";
 
 /** Formats a CA for a response. The API never returns the PEM. */

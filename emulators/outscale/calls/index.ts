@@ -1,6 +1,6 @@
 /** Maps the name of each emulated OUTSCALE API call to its handler. */
 import { toValidationRefusal, requestSchemas, type CallName } from "../requests";
-import type { AccountState } from "../state";
+import type { AccountState } from "../state/state";
 import { readAccounts } from "./accounts";
 import { readApiLogs } from "./api-logs";
 import type { Call, CallContext, CallResult } from "./call";

@@ -1,7 +1,7 @@
 /** Implements the OUTSCALE API calls that manage the access keys of the root user and of EIM (IAM) users. */
 import { formatDate, newAccessKey, newSecretKey, parseDate } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
-import type { AccessKeyRecord, AccountState } from "../state";
+import type { AccessKeyRecord, AccountState } from "../state/state";
 import { matchesFilter, type Call } from "./call";
 import { validateKeyExpiry } from "./policy";
 import { findUser } from "./users";

@@ -3,7 +3,7 @@
  * session" (`RequireTrustedEnv`), in which most calls need no client certificate.
  */
 import { parameterErrors } from "../refusals";
-import type { ApiAccessPolicyRecord } from "../state";
+import type { ApiAccessPolicyRecord } from "../state/state";
 import type { Call } from "./call";
 
 const MAX_LIFETIME_SECONDS = 3_153_600_000;

@@ -3,7 +3,7 @@ import { parseRange } from "../addresses";
 import { newId } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
 import type { RequestOf } from "../requests";
-import type { AccountState, ApiAccessRuleRecord } from "../state";
+import type { AccountState, ApiAccessRuleRecord } from "../state/state";
 import { descriptionField, matchesFilter, type Call } from "./call";
 
 function formatRule({ Description, ...criteria }: ApiAccessRuleRecord): object {

@@ -4,7 +4,7 @@
  */
 import { parameterErrors, resourceErrors } from "../refusals";
 import { isPolicyDocument } from "../permissions";
-import type { AccountState, UserRecord } from "../state";
+import type { AccountState, UserRecord } from "../state/state";
 import type { Call, CallResult } from "./call";
 import { findUser } from "./users";
 

@@ -1,7 +1,7 @@
 /** Implements the OUTSCALE API calls that create, read, update and delete EIM (IAM) users. */
 import { formatDate, newUserId } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
-import type { AccountState, UserRecord } from "../state";
+import type { AccountState, UserRecord } from "../state/state";
 import { matchesFilter, type Call } from "./call";
 
 const NAME_PATTERN = /^[A-Za-z0-9+=,.@_-]{1,64}$/;

@@ -5,7 +5,7 @@ import { filePathSchema } from "../../shared/files/path";
 import { checkInputs, isKnown } from "../../engine/inputs";
 import { isRegion } from "../../shared/region";
 import type { CheckFailure, CheckResult, PlannedInputs } from "../../engine/resource";
-import { isRoleArn, isSamlProviderArn } from "../../shared/arn";
+import { isRoleArn, isSamlProviderArn } from "../../shared/iam/arn";
 import { localFileSchema, signInSchema, commandWordSchema, type CredentialsRequest } from "./sign-in";
 import { spellArgument } from "../../shared/text/naming";
 

@@ -5,7 +5,7 @@ import { listSideEffects } from "../operation/side-effects";
 import { DynamicResource } from "../../engine/classes/dynamic";
 import { canRunProviders } from "../../engine/classes/engine";
 import { readStackState } from "../../engine/classes/stack-state";
-import { filterByToken } from "../../engine/stored-resources";
+import { filterByToken } from "../../engine/state/stored-resources";
 import { listStoredOperations } from "../ledger/completion";
 import { readApprovalFiles } from "../manifest/approval-files";
 import { readLedgerFile } from "../ledger/ledger-file";

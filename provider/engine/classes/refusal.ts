@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { OWNER_LOOKUP_ID, REFRESH_LOOKUP_ID, RUN_LOOKUP_ID } from "../engine-names";
 import { PROGRESS_ID, type ProgressEntry } from "../progress";
-import type { Holdings, RefreshSigns } from "../stack-export";
+import type { Holdings, RefreshSigns } from "../state/stack-export";
 import { DynamicResource } from "./dynamic";
 import { getFullStackName } from "./engine";
 import { hideFromDependents } from "./internals";

@@ -5,10 +5,10 @@
 import { z } from "zod";
 import { isSameJson } from "../../engine/changes";
 import { PACKAGE, parseUrn } from "../../engine/engine-names";
-import type { ExportedResource } from "../../engine/exported-state";
+import type { ExportedResource } from "../../engine/state/exported-state";
 import { fromEngine } from "../../engine/unknown-sentinels";
-import { exportStack } from "../../engine/stack-export";
-import { filterByToken, findOwner } from "../../engine/stored-resources";
+import { exportStack } from "../../engine/state/stack-export";
+import { filterByToken, findOwner } from "../../engine/state/stored-resources";
 import { PortcullisError } from "../../shared/errors";
 import { groupBy } from "../../shared/group-by";
 import type { OutscaleApi } from "../api/client";

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Context, ReadConfig } from "../../engine/resource";
 import { parseValidItems } from "../../engine/declarations";
-import { filterByToken } from "../../engine/stored-resources";
+import { filterByToken } from "../../engine/state/stored-resources";
 import { PortcullisError } from "../../shared/errors";
 import { createOutscaleApi, type OutscaleApi } from "../api/client";
 import { withFallbackCertificates } from "../lockout/account-access";

@@ -1,11 +1,11 @@
 /** Gives a resource the state of others: as the program has read it or, failing that, from the CLI (docs/adr/0075). */
 import { explicitProviderName, type DeployedAccounts } from "../../engine/declarations";
 import { toEngineTypes } from "../../engine/engine-names";
-import type { ExportedResource } from "../../engine/exported-state";
+import type { ExportedResource } from "../../engine/state/exported-state";
 import type { Context } from "../../engine/resource";
-import { exportStack } from "../../engine/stack-export";
+import { exportStack } from "../../engine/state/stack-export";
 import { RESOURCE_TYPES } from "../../catalogue";
-import { filterByToken } from "../../engine/stored-resources";
+import { filterByToken } from "../../engine/state/stored-resources";
 import { getRunState } from "../run-state";
 import { PLAN_TOKEN, parsePlans } from "../plan/plan-inputs";
 

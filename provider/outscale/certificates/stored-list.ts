@@ -1,6 +1,6 @@
 /** Reads AccountMfa's list of certificates from a state, and adds what the clients' own resources know beyond it. */
 import { z } from "zod";
-import { parseResources, type AccessPart, type StoredResource } from "../../engine/stored-resources";
+import { parseResources, type AccessPart, type StoredResource } from "../../engine/state/stored-resources";
 import { listHistoryPems } from "../../pki/clients/earlier";
 import {
     describeHistory,

@@ -1,8 +1,8 @@
 /** Brings AccountMfa's list of certificates up to date, during the check of its plan. */
 import { z } from "zod";
 import { UNKNOWN } from "../../engine/resource";
-import type { ExportedResource } from "../../engine/exported-state";
-import { findOwner } from "../../engine/stored-resources";
+import type { ExportedResource } from "../../engine/state/exported-state";
+import { findOwner } from "../../engine/state/stored-resources";
 import { findClientInRun } from "../../pki/clients/client-run";
 import { describePending } from "../../pki/clients/earlier";
 import {

@@ -1,7 +1,7 @@
 /** Holds the state that one AccountMfa component's children share during one Pulumi preview or deployment. */
-import { parseResourceName, type ExportedResource } from "../../engine/exported-state";
+import { parseResourceName, type ExportedResource } from "../../engine/state/exported-state";
 import type { CheckFailure, UncheckedInputs } from "../../engine/resource";
-import { filterByToken } from "../../engine/stored-resources";
+import { filterByToken } from "../../engine/state/stored-resources";
 import type { Message } from "../../shared/access/result";
 import { memoize, memoizeWeak } from "../../shared/memo";
 import { isInOwnAccount } from "../binding/provider-change";

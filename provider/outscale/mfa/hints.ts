@@ -1,7 +1,7 @@
 /** Parses hints: facts about an AccountMfa component that it adds to its children's inputs. They are never stored. */
 import { z } from "zod";
 import { HINTS_INPUT } from "../../engine/engine-names";
-import type { ExportedResource } from "../../engine/exported-state";
+import type { ExportedResource } from "../../engine/state/exported-state";
 import type { UncheckedInputs } from "../../engine/resource";
 import { PortcullisError } from "../../shared/errors";
 import { accessKeySchema } from "../access-key/inputs";

@@ -1,7 +1,7 @@
 /** Finds the rules and CAs that an interrupted update of AccountMfa has created, and that the state does not have. */
 import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
-import { exportPendingCreates, exportStack } from "../../engine/stack-export";
+import { exportPendingCreates, exportStack } from "../../engine/state/stack-export";
 import { toEngineTypes } from "../../engine/engine-names";
 import { isSiblingDescription } from "../ca/siblings";
 import type { ApiContext, ApiRule } from "../lockout/account-access";

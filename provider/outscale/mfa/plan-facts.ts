@@ -4,7 +4,7 @@ import { readCommonName } from "../../pki/x509/chain";
 import { parseValidItems } from "../../engine/declarations";
 import { hasUnknown } from "../../engine/inputs";
 import { UNKNOWN, type CheckFailure, type UncheckedInputs } from "../../engine/resource";
-import { parseResources } from "../../engine/stored-resources";
+import { parseResources } from "../../engine/state/stored-resources";
 import { withFallbackCertificates, type ApiContext, type ApiRule } from "../lockout/account-access";
 import { asArray, formatOperatorNote, validatePlan, type CheckedPlan } from "../plan/api-access-plan";
 import { describeAccount } from "../binding/account-heading";

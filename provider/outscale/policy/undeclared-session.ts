@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
 import type { CheckFailure } from "../../engine/resource";
-import { filterByToken } from "../../engine/stored-resources";
+import { filterByToken } from "../../engine/state/stored-resources";
 import { quoteArgument } from "../../shared/text/naming";
 import { filterByCurrentProvider, readStack } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";

@@ -1,6 +1,6 @@
 /** Reads which OUTSCALE account and region a stack's state has recorded. */
 import { z } from "zod";
-import { filterByToken, type StoredResource } from "../../engine/stored-resources";
+import { filterByToken, type StoredResource } from "../../engine/state/stored-resources";
 
 /** The pattern matches neither an encrypted value nor the substitute for an id that could not be read. */
 const idSchema = z.object({ accountId: z.string().regex(/^\d+$/) });

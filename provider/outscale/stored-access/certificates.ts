@@ -6,7 +6,7 @@ import {
     type AccessPart,
     type Owner,
     type StoredResource,
-} from "../../engine/stored-resources";
+} from "../../engine/state/stored-resources";
 import { readHistory } from "../../pki/clients/earlier";
 import { readAuthorityId, type CertificateList, type ListedCertificate } from "../../pki/clients/history";
 import {

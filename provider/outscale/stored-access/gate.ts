@@ -6,7 +6,7 @@ import {
     type AccessPart,
     type Owner,
     type StoredResource,
-} from "../../engine/stored-resources";
+} from "../../engine/state/stored-resources";
 import type { Entry, Gate } from "../../shared/access/gate";
 import { BY_KEY_ALONE, EVERYBODY, type AccessEntry } from "../../shared/access/table";
 import { ANY_IPV4 } from "../../shared/ranges";

@@ -1,5 +1,5 @@
 /** Lists the expiries of the certificates that a stack issues, with the steps that fit the accounts that accept them. */
-import type { AccessPart } from "../../engine/stored-resources";
+import type { AccessPart } from "../../engine/state/stored-resources";
 import { hasExpired, readAuthorityId } from "../../pki/clients/history";
 import {
     describeRenewal,

@@ -5,7 +5,7 @@ import {
     type AccessPart,
     type Owner,
     type StoredResource,
-} from "../../engine/stored-resources";
+} from "../../engine/state/stored-resources";
 import type { Entry } from "../../shared/access/gate";
 import { locatePage } from "../../shared/manual";
 import { hasKeyExpired, type OwnedKey } from "../access-key/account-keys";

@@ -1,6 +1,6 @@
 /** Lists when the OUTSCALE access keys in a stack's state expire, and how each is renewed. */
 import { z } from "zod";
-import { parseResources, type AccessPart, type StoredResource } from "../../engine/stored-resources";
+import { parseResources, type AccessPart, type StoredResource } from "../../engine/state/stored-resources";
 import type { Expiry } from "../../shared/access/gate";
 import { tryParseDuration } from "../../shared/duration";
 import {

@@ -1,6 +1,11 @@
 /** Reads from a stack's state who gets in to its OUTSCALE accounts, and which of their credentials expire. */
 import { toEngineTypes } from "../../engine/engine-names";
-import { findOwner, type AccessPart, type Owner, type StoredResource } from "../../engine/stored-resources";
+import {
+    findOwner,
+    type AccessPart,
+    type Owner,
+    type StoredResource,
+} from "../../engine/state/stored-resources";
 import { readCertificates, type AccountCertificates } from "./certificates";
 import { readGate, readRules } from "./gate";
 import { readKeyGate } from "./key-gate";

@@ -6,7 +6,7 @@ import {
     type AccessPart,
     type ParsedResource,
     type StoredResource,
-} from "../../engine/stored-resources";
+} from "../../engine/state/stored-resources";
 import { quoteArgument } from "../../shared/text/naming";
 
 const keyFileSchema = z

@@ -5,7 +5,7 @@ import {
     type AccessPart,
     type ParsedResource,
     type StoredResource,
-} from "../../engine/stored-resources";
+} from "../../engine/state/stored-resources";
 import type { Expiry } from "../../shared/access/gate";
 import { PortcullisError } from "../../shared/errors";
 import { groupBy } from "../../shared/group-by";

@@ -1,5 +1,5 @@
 /** Finds what the callers of an entry gain and lose, if they are still admitted. */
-import { AWS_POLICY } from "../arn";
+import { AWS_POLICY } from "../iam/arn";
 import { canonicalJson } from "../canonical-json";
 import { groupBy } from "../group-by";
 import { memoizeWeak } from "../memo";

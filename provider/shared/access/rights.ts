@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { canonicalJson, digestValue } from "../canonical-json";
 import { groupBy, sortBy, sortDistinct } from "../group-by";
-import { normalizeLists } from "../iam-policy";
+import { normalizeLists } from "../iam/policy";
 import { memoizeWeak } from "../memo";
 import { parseClauses, valuesSchema, type Clause } from "./statements/conditions";
 

@@ -1,6 +1,6 @@
 /** Connects the real OUTSCALE client to an emulated account in this process, without HTTP. */
 import { OutscaleAccount } from "../../../emulators/outscale/account";
-import type { AccountState } from "../../../emulators/outscale/state";
+import type { AccountState } from "../../../emulators/outscale/state/state";
 import {
     createOutscaleApi,
     type ClientCertificate,

@@ -8,7 +8,7 @@ import { Policy } from "@pulumi/aws/iam/policy";
 import { Provider } from "@pulumi/aws/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { after, afterEach, before, describe, it } from "mocha";
-import { toExportedState } from "../../../provider/engine/exported-state";
+import { toExportedState } from "../../../provider/engine/state/exported-state";
 import { FederatedCredentials } from "../../../sdk/aws";
 import type { EngineStack, UpOptions } from "../../../tools/pulumi/engine";
 import type { AwsMock } from "../../../tools/services/aws/mock";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { parse, stringify } from "yaml";
-import { parseResourceName } from "../../../provider/engine/exported-state";
+import { parseResourceName } from "../../../provider/engine/state/exported-state";
 import { getAnchorName } from "../../support/shared/components/anchor";
 import {
     openDeployment,

@@ -7,7 +7,7 @@ import { json } from "node:stream/consumers";
 import { before, describe, it } from "mocha";
 import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
 import { assessStack } from "../../../cli/status/assess";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { FederatedCredentials } from "../../../sdk/aws";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 import { awsStacks } from "../../support/aws/aws-stacks";

@@ -8,7 +8,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { after, before, describe, it } from "mocha";
 import { assessStack } from "../../../cli/status/assess";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { VaultPki } from "../../../sdk/vault";
 import type { UpOptions } from "../../../tools/pulumi/engine";
 import { WatchedCalls } from "../../support/failed-updates/calls";

@@ -4,8 +4,11 @@ import { spawnSync } from "node:child_process";
 import { before, describe, it } from "mocha";
 import { buildPrometheusRule } from "../../../components/kubernetes/alerts";
 import { buildIssuerAlerts } from "../../../components/kubernetes/cert-issuers/alerts";
-import { buildAcmeIssuer, type AcmeIssuerOptions } from "../../../components/kubernetes/cert-issuers/acme";
-import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/vault";
+import {
+    buildAcmeIssuer,
+    type AcmeIssuerOptions,
+} from "../../../components/kubernetes/cert-issuers/issuers/acme";
+import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/issuers/vault";
 import type { KubernetesObject } from "../../../components/kubernetes/api/object";
 import { certificateValidator, type Validate } from "../../support/kubernetes/crds";
 import { tlsFiles } from "../../support/vault/cluster/cluster-arguments";

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { marshall } from "@aws-sdk/util-dynamodb";
 import { listen } from "../../../emulators/shared/listening";
-import { ENCRYPTED_VALUE, type ExportedResource } from "../../../provider/engine/exported-state";
+import { ENCRYPTED_VALUE, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";
 import { HsmCluster } from "../../../sdk/cloudhsm";

@@ -7,7 +7,7 @@ import { startOutscaleEmulator, type RunningEmulator } from "../../../emulators/
 import { connectHsm } from "../../../provider/cloudhsm/connect";
 import { quorumPolicy } from "../../../provider/cloudhsm/quorum-policy";
 import { Declarations } from "../../../provider/engine/declarations";
-import { toExportedState } from "../../../provider/engine/exported-state";
+import { toExportedState } from "../../../provider/engine/state/exported-state";
 import { createOutscaleApi } from "../../../provider/outscale/api/client";
 import { hsmCluster, hsmGround, PASSWORD, type HsmCluster } from "../../support/cloudhsm/hsm-cluster";
 import { CLUSTER_ID } from "../../support/cloudhsm/hsm-world";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import type { LiveFinding, Probe } from "../../../cli/status/live/probe";
 import { createAwsApi } from "../../../provider/aws/api/calls";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import { findMoto } from "../../../tools/services/aws/moto";
 import { CREDENTIALS } from "../../../tools/services/aws/moto-calls";
 import { listActions, readPolicy } from "../../support/aws/deployer-policies";

@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
 import { assessStack } from "../../../cli/status/assess";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { OfflineAuthority } from "../../../sdk/vault";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";

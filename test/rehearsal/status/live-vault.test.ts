@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { describe, it } from "mocha";
-import { toExportedState } from "../../../provider/engine/exported-state";
+import { toExportedState } from "../../../provider/engine/state/exported-state";
 import { VaultPki } from "../../../sdk/vault";
 import { TEST_SERVER } from "../../../tools/services/pki/openssl-authority";
 import { pollUntil } from "../../../tools/services/shared/poll";

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { beforeEach, describe, it } from "mocha";
 import { z } from "zod";
 import { listFindings } from "../../../cli/status/findings";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { VaultInitialization, type VaultInitializationArgs } from "../../../sdk/vault";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";

@@ -9,7 +9,7 @@ import { z } from "zod";
 import { listen } from "../../../emulators/shared/listening";
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { readRequestPublicKey } from "../../../provider/pki/x509/request";
-import { toExportedState } from "../../../provider/engine/exported-state";
+import { toExportedState } from "../../../provider/engine/state/exported-state";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 import { withEnvironment } from "../shared/environment";
 import type { HookRequest } from "../../../tools/pulumi/plugins/aws/hook";

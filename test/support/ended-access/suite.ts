@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { assessStack } from "../../../cli/status/assess";
 import { formatReport } from "../../../cli/status/text";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 
 type Action = () => Promise<unknown>;
 

@@ -6,7 +6,7 @@ import {
     type IssuersArgs,
     type ParsedIssuersArgs,
 } from "../../../components/kubernetes/cert-issuers/schema";
-import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/vault";
+import { buildVaultIssuer } from "../../../components/kubernetes/cert-issuers/issuers/vault";
 import { parseAs } from "../shared/components/parsed";
 import { refusalsOf } from "../shared/refusals";
 

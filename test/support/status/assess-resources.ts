@@ -1,7 +1,7 @@
 /** Runs `portcullis status` on a few resources, without a stack around them. */
 import { assessStack } from "../../../cli/status/assess";
 import type { StackReport } from "../../../cli/status/report";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 
 export type Stored = readonly [token: string, name: string, outputs: unknown];
 

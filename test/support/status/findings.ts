@@ -1,7 +1,7 @@
 /** Runs the live checks of `portcullis status` in a given environment, and asserts on their findings. */
 import assert from "node:assert/strict";
 import { checkLive, type LiveFinding, type LiveOptions } from "../../../cli/status/live/check-live";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import { withEnvironment } from "../shared/environment";
 
 /** The findings by `<component> <topic>`. */

@@ -16,7 +16,7 @@ import { marshall } from "@aws-sdk/util-dynamodb";
 import { connectHsm } from "../../../provider/cloudhsm/connect";
 import { quorumPolicy } from "../../../provider/cloudhsm/quorum-policy";
 import { Declarations } from "../../../provider/engine/declarations";
-import { toExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
+import { toExportedState, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import { computeSshFingerprint } from "../../../provider/ssh/public-key";
 import { AccountMfa } from "../../../sdk";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";

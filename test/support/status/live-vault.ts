@@ -1,7 +1,7 @@
 /** Sets up real OpenBao nodes for tests of `portcullis status --live`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ExportedResource } from "../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import { VaultApi } from "../vault/vault-api";
 import { signedIn } from "../vault/vault-root";
 import { useVaultScene, type VaultScene } from "../vault/vault-scene";

@@ -1,7 +1,7 @@
 /** Deploys a program on the simulated engine, and creates in moto those of its resources that the live checks read. */
 import assert from "node:assert/strict";
 import { z } from "zod";
-import { toExportedState, type ExportedResource } from "../../../provider/engine/exported-state";
+import { toExportedState, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import type { Moto } from "../../../tools/services/aws/moto";
 import { REGION } from "../../../tools/services/aws/moto-calls";
 import { callAws } from "../../oracles/aws/boto";

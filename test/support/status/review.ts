@@ -3,7 +3,7 @@ import { assessStack } from "../../../cli/status/assess";
 import { formatMetrics } from "../../../cli/status/prometheus";
 import type { AccessReport } from "../../../cli/status/report";
 import { formatReport } from "../../../cli/status/text";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 
 const SECRET = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
 

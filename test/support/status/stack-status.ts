@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { assessStack } from "../../../cli/status/assess";
 import type { StackReport } from "../../../cli/status/report";
 import { formatReport } from "../../../cli/status/text";
-import { parseStateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 
 export interface StackStatus extends StackReport {

@@ -9,7 +9,7 @@ import * as vault from "@pulumi/vault";
 import { checkSignIn } from "../../../cli/status/live/vault/sign-in";
 import { Survey } from "../../../cli/status/live/vault/survey";
 import { makeTlsIdentity } from "../../../emulators/shared/tls";
-import { toExportedState } from "../../../provider/engine/exported-state";
+import { toExportedState } from "../../../provider/engine/state/exported-state";
 import { VaultAccess, type VaultAccessArgs } from "../../../sdk/vault";
 import type { EngineStack } from "../../../tools/pulumi/engine";
 import type { VaultApi } from "./vault-api";

@@ -4,7 +4,7 @@ import { assessStack } from "../../../cli/status/assess";
 import { chooseExitCode, type StackReport } from "../../../cli/status/report";
 import { choosePeriod } from "../../../cli/status/run";
 import { formatReport } from "../../../cli/status/text";
-import { parseStateDetails, type StateDetails } from "../../../provider/engine/exported-state";
+import { parseStateDetails, type StateDetails } from "../../../provider/engine/state/exported-state";
 import type { DeployOptions } from "../../../sdk/testing/options";
 import { startProgram, verifyProgram, type Program } from "../../../sdk/testing/program";
 import type { Providers } from "../../../sdk/testing/providers/contract";

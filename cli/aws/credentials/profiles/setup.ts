@@ -7,7 +7,7 @@ import { findCliCommand, shortenPath } from "../../../../provider/aws/profile/co
 import { findConfigFile, listOverridingKeys } from "../../../../provider/aws/profile/config-file";
 import { PROFILE_NAME } from "../../../../provider/aws/profile/inputs";
 import { findSection, readSection } from "../../../../provider/aws/profile/section";
-import { isRoleArn, isSamlProviderArn } from "../../../../provider/shared/arn";
+import { isRoleArn, isSamlProviderArn } from "../../../../provider/shared/iam/arn";
 import { expandHome, readProfileFile } from "../../../../provider/shared/files/location";
 import { changeFile } from "../../../../provider/shared/files/store";
 import { isRegion } from "../../../../provider/shared/region";

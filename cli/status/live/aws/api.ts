@@ -1,5 +1,5 @@
 /** Connects the probes to the AWS account and region of a component. */
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { invalidInput, PortcullisError } from "../../../../provider/shared/errors";
 import { isRegion } from "../../../../provider/shared/region";
 import { foreignAnswerError, type AwsApi } from "../../../../provider/aws/api/calls";

@@ -1,6 +1,6 @@
 /** Compares the identity provider of FederatedCredentials with the one in IAM. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 import { parseAll, parseOutputs } from "../deployed";
 import { changed, describeSetChange, type Observations } from "../drift";

@@ -1,7 +1,7 @@
 /** Compares the HSMs of an HsmCluster with those that AWS runs in its cluster. */
 import { z } from "zod";
 import { findHsmMismatch, HSM_TYPE } from "../../../../provider/aws/hsms";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { parseAll, parseOutputs } from "../deployed";
 import { changed, type Observations } from "../drift";
 import type { Account } from "./api";

@@ -1,5 +1,5 @@
 /** Compares two AWS policy documents. AWS may reorder lists, and unwrap those with one item, so neither counts. */
-import { parseStatements } from "../../../../provider/shared/iam-policy";
+import { parseStatements } from "../../../../provider/shared/iam/policy";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
 import { changed, describeSetChange, type Observations } from "../drift";
 

@@ -1,7 +1,7 @@
 /** Compares the objects of each component that decide who gets in, and its HSMs, with those in AWS. */
 import { z } from "zod";
 import { COMPONENTS } from "../../../../provider/catalogue";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { tryParseJson } from "../../../../provider/shared/json";
 import { filterByType, listComponents, parseOutputs } from "../deployed";
 import { added, changed, formatCommand, judgeDrift, type Observations } from "../drift";

@@ -1,10 +1,10 @@
 /** Compares an IAM role and its policies with the stack's state, and finds the policies that the stack lacks. */
 import { z } from "zod";
 import { foreignAnswerError, type AwsApi } from "../../../../provider/aws/api/calls";
-import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { POLICY_DOCUMENT } from "../../../../provider/shared/access/record";
 import { readRecordedAccess } from "../../../../provider/shared/access/stored/record";
-import { listClauses } from "../../../../provider/shared/iam-statements";
+import { listClauses } from "../../../../provider/shared/iam/statements";
 import { filterByType, parseAll, parseOutputs } from "../deployed";
 import { added, changed, formatCommand, type Observation, type Observations } from "../drift";
 import type { Account } from "./api";

@@ -1,7 +1,7 @@
 /** Compares the security group rules of VaultCluster and HsmCluster with those in EC2. */
 import { z } from "zod";
 import { foreignAnswerError } from "../../../../provider/aws/api/calls";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { parseAll, parseOutputs } from "../deployed";
 import { added, changed, type Observations } from "../drift";
 import type { Account, AwsApi } from "./api";

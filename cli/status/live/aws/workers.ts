@@ -1,6 +1,6 @@
 /** Finds the workers that lack the current SSH key or authority, as `ssh status` does, but without reading a key. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { tryParseJson } from "../../../../provider/shared/json";
 import type { Records } from "../../../../workloads/ssh/workers/registry";

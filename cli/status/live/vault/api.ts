@@ -1,6 +1,6 @@
 /** Connects the probes to Vault, and reads from it. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import type { Session } from "../../../../provider/vault/client/calls";
 import type { VaultServer, VaultTarget } from "../../../../provider/vault/client/client";
 import { loadVaultAccess } from "../../../../provider/vault/client/connect";

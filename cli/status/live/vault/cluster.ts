@@ -1,6 +1,6 @@
 /** Checks the health, the versions and the administrators of the cluster that a VaultInitialization has set up. */
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import type { VaultServer } from "../../../../provider/vault/client/client";
 import {

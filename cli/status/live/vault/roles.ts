@@ -1,7 +1,7 @@
 /** Compares the roles and policies of VaultPki, VaultAccess and SshCertificates with those in Vault. */
 import { posix } from "node:path";
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import type { Session } from "../../../../provider/vault/client/calls";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
 import { classifyTransport } from "../../../../provider/vault/client/plain-http";

@@ -1,7 +1,7 @@
 /** Compares the auth methods, roles and groups of VaultAccess with those in Vault. */
 import { createHash, createPublicKey } from "node:crypto";
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { listValues, type Entry } from "../../../../provider/shared/access/gate";
 import { CA_DIGEST, computeCaDigest } from "../../../../provider/shared/access/record";
 import { storedRecordSchema, upgradeRecord } from "../../../../provider/shared/access/stored/record";

@@ -1,7 +1,7 @@
 /** Checks the age of a VaultBackup's newest snapshot, copy and drill (test restore) against their schedules. */
 import { z } from "zod";
 import { formatDuration } from "../../../../provider/shared/duration";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";

@@ -1,7 +1,7 @@
 /** Reads a component's objects in Vault, and lists those that a restore or a person has added to its mounts. */
 import pLimit from "p-limit";
 import { z } from "zod";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { ROLE_PROPERTIES } from "../../../../provider/shared/access/record";
 import { joinNames } from "../../../../provider/shared/text/join-names";
 import { filterByType, parseAll, parseOutputs } from "../deployed";

@@ -4,7 +4,7 @@ import type { CheckFailure } from "../../../../provider/engine/resource";
 import { formatDisownCommand, UPSERT } from "../../../shared/cluster/conflicts";
 import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
 import { certificateCovers, listenerAccepts } from "../../api/names";
-import { getAcmeIssuerName } from "../../cert-issuers/acme";
+import { getAcmeIssuerName } from "../../cert-issuers/issuers/acme";
 import { readAnnotatedIssuer, locateTakeoverSteps } from "../annotations";
 import type { GatewayPlan } from "../plan";
 import {

@@ -1,7 +1,7 @@
 /** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0075). */
 import { readStackState, type StoredOutputs } from "../../../../provider/engine/classes/stack-state";
-import { parseResourceName, type ExportedResource } from "../../../../provider/engine/exported-state";
-import { filterByToken } from "../../../../provider/engine/stored-resources";
+import { parseResourceName, type ExportedResource } from "../../../../provider/engine/state/exported-state";
+import { filterByToken } from "../../../../provider/engine/state/stored-resources";
 import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
 
 /** The only secrets that the checks need. Any other could reach a message, or the plain list of certificates. */

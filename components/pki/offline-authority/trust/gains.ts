@@ -1,7 +1,7 @@
 /** Pairs the arguments of OfflineAuthority that can make clients accept more with their deployed values. */
 import { LOOPBACK } from "../../../../provider/pki/offline/ip-ranges";
 import { formatSerialNumber, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
-import { listClauses } from "../../../../provider/shared/iam-statements";
+import { listClauses } from "../../../../provider/shared/iam/statements";
 import type { ListSettings } from "../../../shared/access/gains";
 import { readAuthorities, readDomains, readList, readPatterns } from "../../../shared/access/setting-values";
 import type { OfflineAuthorityArgs } from "../args";

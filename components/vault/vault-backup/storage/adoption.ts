@@ -4,7 +4,7 @@ import { invalidArgsError } from "../../../../provider/shared/invalid-args";
 import { findRetainedPolicy, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { Context } from "../../../shared/component";
-import { listLostStatements } from "../../../../provider/shared/iam-statements";
+import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { warn } from "../../../shared/warn";
 import type { VaultBackupArgs } from "../args";

@@ -2,7 +2,7 @@
 import type { Bucket } from "@pulumi/aws/s3/bucket";
 import type { Key } from "@pulumi/aws/kms/key";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { ObjectLockArgs } from "../args";
 import { isAwsVersionAtLeast } from "../../../shared/aws";

@@ -6,7 +6,7 @@ import {
     podIdentityTrustPolicy,
     policyDocument,
     type PolicyDocument,
-} from "../../../shared/iam-policies";
+} from "../../../shared/iam/policies";
 import { parseKmsKeyId } from "../../../shared/adoption";
 import type { ComponentContext } from "../../../shared/component-context";
 import type { InputGate } from "../../../shared/guard";
@@ -24,7 +24,7 @@ import {
     type BackupLocation,
     type EncryptedLocation,
 } from "./policies";
-import { createRole, createRolePolicy, type RoleTag } from "../../../shared/iam-role";
+import { createRole, createRolePolicy, type RoleTag } from "../../../shared/iam/role";
 import type { WorkloadRole } from "../../../kubernetes/role-gains";
 
 /** A role's purpose, which is also the suffix of its service account's name. */

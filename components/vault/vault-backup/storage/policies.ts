@@ -9,7 +9,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam-policies";
+} from "../../../shared/iam/policies";
 
 /** The location of one cluster's snapshots. */
 export interface BackupLocation extends ArnScope {

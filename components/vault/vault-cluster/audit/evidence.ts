@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { createRuleContext } from "../../../shared/event-rules";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import { checkWhenKnown, createInputGate } from "../../../shared/guard";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { checkTopicRegion, createKeyAlarms } from "../../key-alarms";

@@ -8,8 +8,8 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam-policies";
-import { createRolePolicy } from "../../../shared/iam-role";
+} from "../../../shared/iam/policies";
+import { createRolePolicy } from "../../../shared/iam/role";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { warn } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";

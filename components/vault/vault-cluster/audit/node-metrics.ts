@@ -2,8 +2,8 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
-import { policyDocument, type PolicyDocument } from "../../../shared/iam-policies";
-import { createRolePolicy } from "../../../shared/iam-role";
+import { policyDocument, type PolicyDocument } from "../../../shared/iam/policies";
+import { createRolePolicy } from "../../../shared/iam/role";
 
 /** Below the 80% at which a node gives up audit entries that it cannot send. */
 const MAX_DISK_PERCENT = 75;

@@ -6,7 +6,7 @@ import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/i
 import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 import { getArchitecture } from "../../../../provider/vault/nodes/instance-types";
 import { ignoreNotFound } from "../../../shared/adoption";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import { inform } from "../../../shared/warn";
 import type { ImageIdArgs, ImageSearchArgs, UbuntuImageArgs, VaultClusterArgs } from "../args";
 import { aws } from "../aws";

@@ -6,7 +6,7 @@ import { getMocks } from "../../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vault/nodes/launch-failure";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import { connectAsProviderOf } from "../../../aws/connect-provider";
 import { inform, warn } from "../../../shared/warn";
 import type { ClusterContext } from "../context";

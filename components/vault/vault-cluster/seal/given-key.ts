@@ -2,13 +2,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { parseKmsKeyId } from "../../../shared/adoption";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 import { checkKeyRegion, validateKeyMetadata } from "./rules";
-import type { RoleTag } from "../../../shared/iam-role";
+import type { RoleTag } from "../../../shared/iam/role";
 
 const PROPERTY = "seal.kmsKeyArn";
 

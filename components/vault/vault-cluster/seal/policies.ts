@@ -8,7 +8,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam-policies";
+} from "../../../shared/iam/policies";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 
 function allowAccount(Sid: string, scope: ArnScope, Action: readonly string[]): Statement {

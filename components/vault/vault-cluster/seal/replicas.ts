@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Key } from "@pulumi/aws/kms/key";
 import type { CheckFailure } from "../../../../provider/engine/resource";
 import { failLookup, ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
-import type { ArnScope } from "../../../shared/iam-policies";
+import type { ArnScope } from "../../../shared/iam/policies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";

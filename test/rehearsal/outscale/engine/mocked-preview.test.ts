@@ -1,6 +1,6 @@
 /** The preview of `pulumi-portcullis/testing` plans the same changes as the real engine. */
 import assert from "node:assert/strict";
-import { parseResourceName } from "../../../../provider/engine/exported-state";
+import { parseResourceName } from "../../../../provider/engine/state/exported-state";
 import { outscale, pki } from "../../../../sdk";
 import { deploy, preview, type Preview } from "../../../../sdk/testing";
 import type { RunResult } from "../../../../tools/pulumi/engine";

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../cli/status/assess";
 import { formatMetrics } from "../../../../cli/status/prometheus";
 import type { VaultClusterArgs } from "../../../../components/vault/vault-cluster/args";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { VaultCluster } from "../../../../sdk/vault";
 import { CLUSTER, clusterArgs, tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { SimulatedStack } from "../../../support/years/simulated-stack";

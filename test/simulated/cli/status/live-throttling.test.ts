@@ -2,7 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { checkLive } from "../../../../cli/status/live/check-live";
 import { createAwsApi } from "../../../../provider/aws/api/calls";
-import type { ExportedResource } from "../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { explainAwsFailure } from "../../../../provider/shared/https/aws-client";
 import { toXmlError, toXmlReply, useFakeAws } from "../../../unit/cli/aws/fake-aws";
 

@@ -6,7 +6,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from "
 import { assessStack } from "../../../../cli/status/assess";
 import type { StackReport } from "../../../../cli/status/report";
 import { formatReport } from "../../../../cli/status/text";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { HsmCluster } from "../../../../sdk/cloudhsm";
 import { OfflineAuthority, VaultCluster, VaultInitialization } from "../../../../sdk/vault";
 import { runPulumiProgram } from "../../../../tools/quickstart/program";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { afterAll, beforeAll, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { restoreDeclared } from "../../../../cli/status/live/declared";
-import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { withOutputs } from "../../../support/shared/ordinary/positions";
 import { simulate } from "../../../support/shared/ordinary/simulate";
 import { classOf } from "../../../unit/components/shared/declare";

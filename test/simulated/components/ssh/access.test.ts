@@ -4,7 +4,7 @@ import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../cli/status/assess";
 import { createAwsLoader } from "../../../../components/shared/aws";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 import {
     SshCertificates,

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, before, beforeEach } from "mocha";
-import { toExportedState } from "../../../../provider/engine/exported-state";
+import { toExportedState } from "../../../../provider/engine/state/exported-state";
 import { FederatedCredentials, type FederatedCredentialsArgs } from "../../../../sdk/aws";
 import { buildAwsIsolationEnvironment } from "../../../../tools/pulumi/aws-isolation";
 import { findPulumi } from "../../../../tools/pulumi/cli";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import type { EngineStack, RunResult } from "../../../../tools/pulumi/engine";
 import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
 import { errorResponse } from "../../../../tools/services/aws/mock/calls";

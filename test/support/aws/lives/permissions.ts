@@ -1,7 +1,7 @@
 /** Holds the IAM policies in examples/permissions against the calls that a stack makes, with their resources. */
 import assert from "node:assert/strict";
 import { z } from "zod";
-import { toExportedState } from "../../../../provider/engine/exported-state";
+import { toExportedState } from "../../../../provider/engine/state/exported-state";
 import type { EngineStack } from "../../../../tools/pulumi/engine";
 import type { AwsMock } from "../../../../tools/services/aws/mock";
 import type { LoggedCall } from "../../../../tools/services/aws/mock/moto-proxy";

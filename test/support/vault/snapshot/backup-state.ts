@@ -1,6 +1,6 @@
 /** Builds the exported state of a stack whose VaultBackup saves to an existing bucket. */
 import { VaultBackup } from "../../../../components/vault/vault-backup/vault-backup";
-import { toExportedState, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { toExportedState, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { deploy } from "../../../../sdk/testing";
 
 export const EXISTING_BACKUP = {

@@ -5,7 +5,7 @@ import { assessStack } from "../../../../cli/status/assess";
 import { formatFleetReport } from "../../../../cli/status/fleet-text";
 import { chooseExitCode, type StackReport } from "../../../../cli/status/report";
 import { formatReport } from "../../../../cli/status/text";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { DAY } from "../../../support/pki/certificates";
 import {
     AFTER_RELEASES,

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { marshall } from "@aws-sdk/util-dynamodb";
 import { checkLive } from "../../../../cli/status/live/check-live";
-import { ENCRYPTED_VALUE, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { ENCRYPTED_VALUE, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { serializeAccess } from "../../../../provider/shared/access/stored/record";
 import { computeSshFingerprint } from "../../../../provider/ssh/public-key";
 import { generateKeyPair } from "../../../../workloads/ssh/login/key-pair";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { restoreDeclared } from "../../../../cli/status/live/declared";
-import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { exportResources } from "../../../../sdk/testing/state";
 import { simulate, type State } from "../../../support/shared/ordinary/simulate";
 import { runChecks } from "../../../support/status/findings";

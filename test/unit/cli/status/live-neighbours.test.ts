@@ -1,6 +1,6 @@
 /** Tests that `status --live` gets the resources that a stack declares beside a component, and compares with. */
 import { expect, test } from "@jest/globals";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 
 test.each([
     "aws:iam/rolePolicy:RolePolicy",

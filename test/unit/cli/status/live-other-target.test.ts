@@ -6,7 +6,7 @@ import { INITIALIZATION_TOKEN } from "../../../../cli/status/live/vault/api";
 import { checkSignIn } from "../../../../cli/status/live/vault/sign-in";
 import { Survey } from "../../../../cli/status/live/vault/survey";
 import { startOutscaleEmulator } from "../../../../emulators/outscale";
-import { toExportedState } from "../../../../provider/engine/exported-state";
+import { toExportedState } from "../../../../provider/engine/state/exported-state";
 import { assertFinding, runChecks } from "../../../support/status/findings";
 import { readReleasedState } from "../../../support/status/released-states";
 import { useTemporaryFolders } from "../../cleanup";

@@ -6,7 +6,7 @@ import {
     type AccountState,
     type RunningEmulator,
 } from "../../../../emulators/outscale";
-import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/exported-state";
+import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { AccountMfa, outscale } from "../../../../sdk";
 import { ACCOUNT } from "../../../support/outscale/account-program";
 import { OUTSIDE } from "../../../support/outscale/outscale";

@@ -10,7 +10,7 @@ import {
     parseStateDetails,
     type ExportedResource,
     type StateDetails,
-} from "../../../../provider/engine/exported-state";
+} from "../../../../provider/engine/state/exported-state";
 import { buildAdministratorRole } from "../../../../provider/vault/initialization/administrators";
 import { ADMINISTRATOR_POLICY, POLICIES } from "../../../../provider/vault/initialization/policies";
 import { withEnvironment } from "../../../support/shared/environment";

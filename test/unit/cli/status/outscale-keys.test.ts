@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { assessStack } from "../../../../cli/status/assess";
 import type { StackReport } from "../../../../cli/status/report";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { keyAudit } from "../../../../provider/outscale/access-key/key-audit";
 import { AccountMfa, outscale, type AccountMfaArgs } from "../../../../sdk";
 import { ACCOUNT } from "../../../support/outscale/account-program";

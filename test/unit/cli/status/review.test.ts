@@ -8,7 +8,7 @@ import { assessStack } from "../../../../cli/status/assess";
 import { formatSeconds, mergeEntries } from "../../../../cli/status/gates";
 import { planQuorum } from "../../../../provider/cloudhsm/quorum/quorum-plan";
 import { listManualSteps } from "../../../../provider/cloudhsm/quorum/quorum-steps";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import type { Entry } from "../../../../provider/shared/access/gate";
 import { parsePgpKey } from "../../../../provider/vault/initialization/pgp";
 import { makePgpHolders } from "../../../support/pki/pgp-holders";

@@ -3,7 +3,7 @@ import { expect, test } from "@jest/globals";
 import { findUnfinishedComponents } from "../../../../cli/status/unfinished";
 import { findUnsettledGates } from "../../../../cli/status/unsettled";
 import { ATTEMPT_TYPE } from "../../../../provider/engine/engine-names";
-import { parseStateDetails } from "../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 
 const type = "portcullis:index:OfflineAuthority";
 const parent = `urn:pulumi:prod::shop::${type}::acme`;

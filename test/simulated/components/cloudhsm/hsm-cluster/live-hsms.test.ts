@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import { Provider } from "@pulumi/aws/provider";
 import { listen } from "../../../../../emulators/shared/listening";
-import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../../provider/engine/state/exported-state";
 import { HsmCluster, type HsmClusterArgs } from "../../../../../sdk/cloudhsm";
 import { makeHolders, type Holders } from "../../../../support/shared/holders";
 import { assertFinding, runChecks } from "../../../../support/status/findings";

@@ -4,7 +4,7 @@ import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../../cli/status/assess";
 import { recordComponentLogs } from "../../../../support/shared/components/logs";
-import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../../provider/engine/state/exported-state";
 import { createPlace, enterPlace, refactor } from "../../../../support/shared/components/places";
 import {
     simulate,

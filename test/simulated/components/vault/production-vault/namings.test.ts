@@ -3,7 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, beforeEach, expect, test } from "@jest/globals";
 import { assessStack } from "../../../../../cli/status/assess";
-import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../../provider/engine/state/exported-state";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { ProductionVault, VaultAccess } from "../../../../../sdk/vault";
 import { certified, makeTiers, SERVER_NAMES } from "../../../../support/pki/tiers";

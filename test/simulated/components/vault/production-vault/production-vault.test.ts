@@ -10,7 +10,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../../cli/status/assess";
 import { findMisplaced } from "../../../../../components/vault/production-vault/misplaced";
 import { ARGUMENTS } from "../../../../../generated/component-arguments";
-import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../../provider/engine/state/exported-state";
 import { parseCertificate } from "../../../../../provider/pki/x509/parsed-certificate";
 import { initializationSchema } from "../../../../../provider/vault/initialization/inputs";
 import { CertIssuers, VaultMonitoring } from "../../../../../sdk/kubernetes";

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { assessStack } from "../../../../../cli/status/assess";
 import type { Finding } from "../../../../../cli/status/report";
-import { parseStateDetails } from "../../../../../provider/engine/exported-state";
+import { parseStateDetails } from "../../../../../provider/engine/state/exported-state";
 import { deploy, type OwnMocks, type TestStack } from "../../../../../sdk/testing";
 import { asProperties, revealSecrets } from "../../../../../sdk/testing/values";
 import { VaultPki, type AppRoleArgs } from "../../../../../sdk/vault";

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { explainAccess } from "../../../../../cli/outscale/explain/explain";
 import { readState, type StateAccess } from "../../../../../cli/outscale/explain/read-state";
-import { parseExportedState } from "../../../../../provider/engine/exported-state";
+import { parseExportedState } from "../../../../../provider/engine/state/exported-state";
 import { fingerprintSha1 } from "../../../../../provider/pki/x509/pem";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
 

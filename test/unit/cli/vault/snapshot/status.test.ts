@@ -1,6 +1,6 @@
 /** Tests what `status --live` says of a backup's snapshots and drills, whatever else its folder has. */
 import { beforeAll, expect, test } from "@jest/globals";
-import type { ExportedResource } from "../../../../../provider/engine/exported-state";
+import type { ExportedResource } from "../../../../../provider/engine/state/exported-state";
 import { exportBackup } from "../../../../support/vault/snapshot/backup-state";
 import { runChecks } from "../../../../support/status/findings";
 import { useScriptedServer } from "../../../provider/vault/scripted-server";

@@ -1,6 +1,6 @@
 /** What the end of `adopt` would remove from trust policies, as people and their tools spell them. */
 import { describe, expect, test } from "@jest/globals";
-import { compareRole } from "../../../../../components/aws/federated-credentials/differences";
+import { compareRole } from "../../../../../components/aws/federated-credentials/adoption/differences";
 import { buildOidcTrust, buildSamlTrust } from "../../../../../components/aws/federated-credentials/policies";
 import { listClaims } from "../../../../../provider/aws/claims";
 

@@ -3,14 +3,14 @@ import { describe, expect, test } from "@jest/globals";
 import {
     buildAcmeIssuer,
     type AcmeIssuerOptions,
-} from "../../../../../components/kubernetes/cert-issuers/acme";
+} from "../../../../../components/kubernetes/cert-issuers/issuers/acme";
 import {
     buildChartValues,
     mergeValues,
     resolveCertManager,
 } from "../../../../../components/kubernetes/cert-issuers/cert-manager-settings";
 import { buildDnsPolicy } from "../../../../../components/kubernetes/cert-issuers/policies";
-import { irsaTrustPolicy, podIdentityTrustPolicy } from "../../../../../components/shared/iam-policies";
+import { irsaTrustPolicy, podIdentityTrustPolicy } from "../../../../../components/shared/iam/policies";
 import {
     ACME,
     parseIssuers,

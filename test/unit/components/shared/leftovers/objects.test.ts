@@ -1,7 +1,7 @@
 /** Which pending creates are left over, and the commands that delete their objects. */
 import { expect, test } from "@jest/globals";
 import { findLeftovers, leftoversError } from "../../../../../components/shared/leftovers/objects";
-import type { PendingCreate } from "../../../../../provider/engine/stack-export";
+import type { PendingCreate } from "../../../../../provider/engine/state/stack-export";
 
 const POLICY = "aws:iam/rolePolicy:RolePolicy";
 const BINDING = "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding";

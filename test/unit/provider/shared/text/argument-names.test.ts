@@ -12,7 +12,7 @@ const names = listPropertyNames(readGeneratedSchema());
 /** Files whose texts have such words, but not as the arguments of a program. */
 const EXCEPTIONS = [
     // Lists of names, separated by spaces.
-    "components/aws/federated-credentials/look-up.ts",
+    "components/aws/federated-credentials/adoption/look-up.ts",
     "components/shared/drift/grant-values.ts",
     "components/shared/arguments/no-value.ts",
     "components/shared/drift/drift.ts",

@@ -1,0 +1,262 @@
+/** Reads the stack's state with the Pulumi CLI, where no program can hand it to the provider (docs/adr/0075). */
+import { execFile } from "node:child_process";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+import { z } from "zod";
+import { SIGNATURE_KEY, toExportedState, type ExportedResource } from "./exported-state";
+import { errorCode } from "../../shared/error-code";
+import { PortcullisError } from "../../shared/errors";
+import { groupBy } from "../../shared/group-by";
+import { tryParseJson } from "../../shared/json";
+import { toShortLine } from "../../shared/text/one-line";
+import {
+    identifyChild,
+    listStackNames,
+    mayGoWithoutState,
+    parseUrn,
+    toEngineTypes,
+    WITHOUT_STATE,
+} from "../engine-names";
+import { getEngineAddress } from "../engine-watchdog";
+import { PROGRESS_ID } from "../progress";
+import type { Context } from "../resource";
+import { resolveProgram } from "../../shared/files/find-program";
+import { LIMITS } from "../../shared/input/limits";
+import { toWarnings } from "../../shared/access/result";
+
+const EXEC_LIMITS = { timeout: 60_000, maxBuffer: LIMITS.state.bytes };
+const stackListSchema = z.array(z.object({ name: z.string() })).catch([]);
+
+type RunContext = Pick<Context<unknown>, "declared" | "log">;
+type Resources = readonly ExportedResource[];
+
+/**
+ * Returns the stack's custom resources. Returns none in a dynamic provider's refresh or destroy, which names no stack.
+ * @param isOwn tells the running stack from its namesakes in other organizations
+ * @throws PortcullisError `InvalidConfiguration` with the CLI's reason, if the state cannot be read
+ */
+export function exportStack(
+    context: RunContext,
+    { showSecrets = false, isOwn }: { showSecrets?: boolean; isOwn?: (resources: Resources) => boolean } = {},
+): Promise<Resources> {
+    return readExport(context, showSecrets ? ["--show-secrets"] : [], (json) => {
+        const { resources } = toExportedState(json, "Its output");
+        return isOwn?.(resources) === false ? undefined : resources;
+    });
+}
+
+const nodeSchema = z.object({
+    urn: z.string(),
+    type: z.string(),
+    id: z.string().optional(),
+    dependencies: z.array(z.string()).nullish(),
+    parent: z.string().optional(),
+    deletedWith: z.string().optional(),
+    provider: z.string().optional(),
+    external: z.boolean().optional(),
+    retainOnDelete: z.boolean().optional(),
+    pendingReplacement: z.boolean().optional(),
+    initErrors: z.array(z.unknown()).nullish(),
+    inputs: z.record(z.string(), z.unknown()).nullish(),
+    outputs: z.record(z.string(), z.unknown()).nullish(),
+});
+const graphSchema = z.object({
+    deployment: z.object({
+        resources: z.array(nodeSchema).default([]),
+        pending_operations: z.array(z.object({ type: z.string(), resource: nodeSchema })).nullish(),
+    }),
+});
+
+/** Names the resources that still depend on a resource of this type that the running update is deleting. */
+export function listDependentsOfDeleted(token: string, context: RunContext): Promise<readonly string[]> {
+    return readExport(context, [], (json) => {
+        const { resources, pending_operations: operations } = graphSchema.parse(json).deployment;
+        const deleted = (operations ?? [])
+            .filter(
+                ({ type, resource }) => type === "deleting" && toEngineTypes(token).includes(resource.type),
+            )
+            .map(({ resource }) => resource.urn);
+        return resources
+            .filter(({ dependencies }) => (dependencies ?? []).some((urn) => deleted.includes(urn)))
+            .map(({ urn }) => parseUrn(urn).name);
+    });
+}
+
+/** An earlier run's refresh may have failed in part, which no state shows. This run's has not, or no program would run. */
+export function getRefreshedId(): string {
+    return `${PROGRESS_ID}-refreshed-${getEngineAddress() ?? ""}`;
+}
+
+/** The URNs of the progress entries that this run has refreshed, of the resources whose last write has failed, and of reads. */
+export type RefreshSigns = Readonly<Record<"refreshed" | "failed" | "reads", readonly string[]>> & {
+    /** As JSON, because Pulumi drops null. */
+    readonly pendingCreates: string;
+};
+
+export async function exportRefreshSigns(context: RunContext): Promise<RefreshSigns> {
+    const [resources, pendingCreates] = await Promise.all([
+        readExport(context, [], (json) => graphSchema.parse(json).deployment.resources),
+        exportPendingCreates(context),
+    ]);
+    return {
+        pendingCreates: JSON.stringify(pendingCreates),
+        refreshed: resources.filter(({ id }) => id === getRefreshedId()).map(({ urn }) => urn),
+        reads: resources.filter(({ external }) => external === true).map(({ urn }) => urn),
+        failed: resources.filter(({ initErrors }) => (initErrors ?? []).length > 0).map(({ urn }) => urn),
+    };
+}
+
+/** How a resource holds its object. Resources are named by their URNs. */
+export interface Holding {
+    readonly provider: string | undefined;
+    /** Its AWS account, if the state shows that. */
+    readonly account: string | undefined;
+    readonly isRetained: boolean;
+    /** Whether an interrupted replacement has already deleted the object. */
+    readonly isDeleted: boolean;
+    /** Its inputs as JSON, without secrets. */
+    readonly inputs: string;
+    /** Its place in the state, where its dependents come after it. */
+    readonly position: number;
+    readonly dependents: readonly string[];
+    /** Its children and theirs, by `identifyChild`. */
+    readonly descendants: readonly string[];
+}
+/** By URN. A resource that only reads has no entry. */
+export type Holdings = Readonly<Record<string, Holding>>;
+
+export async function exportHoldings(urns: readonly string[], context: RunContext): Promise<Holdings> {
+    const resources = await readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+    return resources.length === 0 ? {} : findHoldings(urns, resources);
+}
+
+/** A URN that the running update has changed is missing from the export, and counts as holding its object. */
+export function findHoldings(
+    urns: readonly string[],
+    resources: readonly z.infer<typeof nodeSchema>[],
+): Holdings {
+    const byParent = groupBy(resources, ({ parent }) => parent);
+    const listBelow = (parent: string): string[] =>
+        (byParent.get(parent) ?? []).flatMap(({ urn }) => [
+            identifyChild({ urn, type: parseUrn(urn).types.split("$").at(-1) ?? "" }),
+            ...listBelow(urn),
+        ]);
+    const entries = urns.flatMap((urn) => {
+        const position = resources.findIndex((each) => each.urn === urn);
+        const { provider, inputs, outputs, external, retainOnDelete, pendingReplacement } =
+            resources[position] ?? {};
+        const peers = resources.filter((each) => each.provider === provider && each.external !== true);
+        const arns = [outputs, ...peers.map((each) => each.outputs)].map((each) => String(each?.arn));
+        const holding: Holding = {
+            provider: provider?.replace(/::[^:]*$/, ""),
+            account: arns.map((arn) => arn.split(":")[4]).find((id = "") => /^\d+$/.test(id)),
+            isRetained: retainOnDelete === true,
+            isDeleted: pendingReplacement === true,
+            inputs: toJsonWithoutSecrets(inputs),
+            position,
+            dependents: resources
+                .filter((each) => [each.parent, each.deletedWith, each.dependencies].flat().includes(urn))
+                .map((each) => each.urn),
+            descendants: listBelow(urn),
+        };
+        return external === true ? [] : [[urn, holding] as const];
+    });
+    return Object.fromEntries(entries);
+}
+
+/** A resource that Pulumi began to create. It never heard whether that succeeded, so no refresh finds the object. */
+export interface PendingCreate {
+    readonly urn: string;
+    readonly type: string;
+    /** Undefined if the parent has since left the state, or been renamed. */
+    readonly parent: string | undefined;
+    /** With the names that Pulumi has generated, and with null for each secret. */
+    readonly inputs: Readonly<Record<string, unknown>>;
+}
+
+/** Lists the pending creates, which include those of the running update. Pulumi keeps them until the user clears them. */
+export function exportPendingCreates(context: RunContext): Promise<readonly PendingCreate[]> {
+    return readExport(context, [], (json) => {
+        const { resources, pending_operations: operations } = graphSchema.parse(json).deployment;
+        return (operations ?? [])
+            .filter(({ type }) => type === "creating")
+            .map(({ resource: { urn, type, parent, inputs } }) => ({
+                urn,
+                type,
+                parent: resources.find((each) => each.urn === parent)?.urn,
+                // The cast is safe: a secret is never the whole of the inputs.
+                inputs: JSON.parse(toJsonWithoutSecrets(inputs)) as PendingCreate["inputs"],
+            }));
+    });
+}
+
+function toJsonWithoutSecrets(inputs: unknown): string {
+    return JSON.stringify(inputs ?? {}, (_key, value: unknown) =>
+        SIGNATURE_KEY in Object(value) ? null : value,
+    );
+}
+
+/** @param parse returns undefined for the state of another stack */
+async function readExport<T>(
+    { declared, log }: RunContext,
+    flags: readonly string[],
+    parse: (json: unknown) => readonly T[] | undefined,
+): Promise<readonly T[]> {
+    const stack = declared.stack ?? (await declared.findRunningStack());
+    if (stack === undefined) return [];
+    let cause: string | undefined;
+    for await (const name of listCandidates(stack)) {
+        try {
+            const result = parse(await runPulumi(["stack", "export", `--stack=${name}`, ...flags]));
+            if (result !== undefined) return result;
+        } catch (error) {
+            cause ??= describeFailure(error);
+        }
+    }
+    cause ??= "it printed the state of another stack.";
+    const problem = `This change cannot be checked against the stack's state, because \`${["pulumi stack export", ...flags].join(" ")}\` failed: ${cause}`;
+    if (!mayGoWithoutState())
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: `${problem}\nThis change was not made.`,
+            remedy: `Put \`pulumi\` on PATH, make sure that this command runs without a prompt, and try again. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
+        });
+    log?.(toWarnings([`${problem} ${WITHOUT_STATE} is set, so the run continues.`]));
+    return [];
+}
+
+/** Never quotes the command's output, which may hold secrets. */
+function describeFailure(error: unknown): string {
+    if (errorCode(error) === "ENOENT") return "`pulumi` is not on PATH.";
+    const stderr = z.object({ stderr: z.string() }).safeParse(error).data?.stderr ?? "";
+    return toShortLine(/^error: [^]*/m.exec(stderr)?.[0] ?? stderr) || "it printed no state.";
+}
+
+/** Yields the name, and then its namesakes in other organizations, since a bare name only means the default one. */
+async function* listCandidates(stack: string): AsyncGenerator<string> {
+    yield* listStackNames(stack);
+    if (stack.includes("/")) return;
+    const stacks = await runPulumi(["stack", "ls", "--json"]).catch(() => []);
+    for (const { name } of stackListSchema.parse(stacks)) if (name.endsWith(`/${stack}`)) yield name;
+}
+
+const runningCommands = new Map<string, Promise<unknown>>();
+
+/** Returns a command's JSON output. Pulumi deletes many resources at once, so equal commands share one process. */
+function runPulumi(args: readonly string[]): Promise<unknown> {
+    // Scripts often call the CLI in its installer's folder, without adding that to PATH.
+    const PATH = [process.env.PATH, join(homedir(), ".pulumi", "bin")].filter(Boolean).join(delimiter);
+    const env = { ...process.env, PATH, PULUMI_SKIP_UPDATE_CHECK: "1" };
+    const key = args.join(" ");
+    const output =
+        runningCommands.get(key) ??
+        promisify(execFile)(resolveProgram("pulumi", PATH), [...args, "--non-interactive"], {
+            ...EXEC_LIMITS,
+            env,
+        })
+            .then(({ stdout }) => tryParseJson(stdout))
+            .finally(() => runningCommands.delete(key));
+    runningCommands.set(key, output);
+    return output;
+}
