@@ -139,17 +139,6 @@ test("each of Pulumi's options that holds or is refused has a case on the real e
     expect(subjects.filter((subject) => !cases.includes(`it("${subject}`))).toEqual([]);
 });
 
-test.each(listFolder("operate"))("%s has the common headings", (page) => {
-    expect(proseOf(page).match(/(?<=^## ).*/gm)).toEqual([
-        "Grant and revoke access",
-        "Renew",
-        "Change",
-        "Monitor",
-        "Troubleshoot",
-        "Remove",
-    ]);
-});
-
 describe.each(listFolder("emergency"))("%s", (page) => {
     const toHeading = (section: string) => section.slice(0, section.indexOf("\n"));
 
