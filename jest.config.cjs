@@ -1,4 +1,4 @@
-// Configures jest, which runs test/unit and test/simulated. ADR 51 explains the choice of runner.
+// Configures jest, which runs test/unit and test/simulated. ADR 24 explains the choice of runner.
 module.exports = {
     roots: ["<rootDir>/test/unit", "<rootDir>/test/simulated"],
     testMatch: ["**/*.test.ts"],

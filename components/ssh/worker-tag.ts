@@ -1,4 +1,4 @@
-/** Chooses the tag that selects a component's workers. Two stacks of one program get different ones (docs/adr/0033). */
+/** Chooses the tag that selects a component's workers. Two stacks of one program get different ones (docs/adr/0015). */
 import type { Invocation } from "@pulumi/aws/lambda/invocation";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** Ties what components write in Vault to the stack's own cluster (docs/adr/0066). */
+/** Ties what components write in Vault to the stack's own cluster (docs/adr/0048). */
 import type * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../shared/arguments/type-guards";
 

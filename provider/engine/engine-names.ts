@@ -109,7 +109,7 @@ export const OWNER_LOOKUP_ID = "owners";
 /** The id of a Refusal that only asks what a refresh has read (docs/adr/0052). */
 export const REFRESH_LOOKUP_ID = "refresh";
 
-/** The id of a Refusal that only asks whether this run has begun with a refresh (docs/adr/0112). */
+/** The id of a Refusal that only asks whether this run has begun with a refresh (docs/adr/0083). */
 export const RUN_LOOKUP_ID = "run";
 
 /** Unlike its URN, a child's type and name stay the same when a parent moves. */

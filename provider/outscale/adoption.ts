@@ -18,7 +18,7 @@ export interface ReuseSearch<T> {
     readonly remedy: string;
 }
 
-/** An adopted object belongs to someone else, so `pulumi destroy` restores it and does not delete it (ADR 0003). */
+/** An adopted object belongs to someone else, so `pulumi destroy` restores it and does not delete it (ADR 3). */
 export interface ReusableObject<T> {
     readonly object: T;
     readonly isAdopted: boolean;

@@ -1,4 +1,4 @@
-/** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081 and 0082). */
+/** Looks at the existing object that a new OUTSCALE resource takes over, in previews too (docs/adr/0081). */
 import { toWarnings, type Message } from "../shared/access/result";
 import type { Declarations } from "../engine/declarations";
 import { OTHER_OUTSCALE_TYPES } from "../engine/engine-names";

@@ -1,4 +1,4 @@
-/** Provides file locks between AWS sign-in processes. The kernel releases a lock if its holder dies (ADR 11). */
+/** Provides file locks between AWS sign-in processes. The kernel releases a lock if its holder dies. */
 import { closeSync, constants } from "node:fs";
 import { loadKernelLocks, type KernelLocks } from "../../shared/kernel-lock";
 import { SignInFailed } from "../sign-in/failure";

@@ -192,7 +192,7 @@ export function recordDocuments(policies: Promise<readonly StackPolicy[]>): Sett
 }
 
 /**
- * Finds the stack's policies whose documents have changed since the last update (docs/adr/0112). A policy does not wait
+ * Finds the stack's policies whose documents have changed since the last update (docs/adr/0083). A policy does not wait
  * for the check, so one that has its planned document may have got it in this run.
  */
 export async function findPolicyDrift(

@@ -1,4 +1,4 @@
-/** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0078). */
+/** Asks AWS as which IAM role Pulumi runs. The call needs no permission, and no further provider (docs/adr/0074). */
 import type * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";

@@ -1,4 +1,4 @@
-/** Keeps an adopted role from being deleted just because it has left the program (docs/adr/0082). */
+/** Keeps an adopted role from being deleted just because it has left the program (docs/adr/0081). */
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";

@@ -1,4 +1,4 @@
-/** Installs cert-manager as a Helm release, or renders its chart if the provider only writes files (docs/adr/0036). */
+/** Installs cert-manager as a Helm release, or renders its chart if the provider only writes files. */
 import type { Release } from "@pulumi/kubernetes/helm/v3/release";
 import * as pulumi from "@pulumi/pulumi";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";

@@ -1,4 +1,4 @@
-/** Renders cert-manager's Helm chart into separate manifests for Argo CD or Flux (docs/adr/0036). */
+/** Renders cert-manager's Helm chart into separate manifests for Argo CD or Flux. */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { valueIfKnown } from "../../shared/arguments/plain-values";

@@ -162,7 +162,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
         );
     };
     const passed = decided.then(({ isConfirmed }) => {
-        // Not earlier: the verdict may itself wait for the write of an identity provider (docs/adr/0078).
+        // Not earlier: the verdict may itself wait for the write of an identity provider (docs/adr/0074).
         if (!pulumi.runtime.isDryRun()) writes.beforeUpdate = reviewBeforeWrite;
         return { isConfirmed, rightsPassed: result };
     });

@@ -1,4 +1,4 @@
-/** Finds the grants that are no longer as the last update left them, as a refresh shows them (docs/adr/0112). */
+/** Finds the grants that are no longer as the last update left them, as a refresh shows them (docs/adr/0083). */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { COMPARED_PROPERTIES } from "../../../provider/shared/access/record";

@@ -1,6 +1,6 @@
 /**
  * Learns from resource hooks which grants the engine writes, and what they are before that. Nothing else shows a program
- * the refresh of a preview, or one with `--run-program`: the stored state lacks it (docs/adr/0112).
+ * the refresh of a preview, or one with `--run-program`: the stored state lacks it (docs/adr/0083).
  */
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";

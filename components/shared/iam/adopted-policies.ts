@@ -1,4 +1,4 @@
-/** Refuses to import a KMS key or an IAM role whose policy or boundary would lose something (docs/adr/0082). */
+/** Refuses to import a KMS key or an IAM role whose policy or boundary would lose something (docs/adr/0081). */
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { reviewAccess } from "../../../provider/shared/access/review";
 import { tryParseJson } from "../../../provider/shared/json";

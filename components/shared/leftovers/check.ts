@@ -1,4 +1,4 @@
-/** Fails an update while an interrupted one may have left an object that gives access (docs/adr/0108). */
+/** Fails an update while an interrupted one may have left an object that gives access (docs/adr/0003). */
 import type * as pulumi from "@pulumi/pulumi";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { PACKAGE, parseUrn } from "../../../provider/engine/engine-names";

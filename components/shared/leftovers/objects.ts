@@ -1,4 +1,4 @@
-/** Decides which objects of an interrupted update nothing manages, and says how to delete them (docs/adr/0108). */
+/** Decides which objects of an interrupted update nothing manages, and says how to delete them (docs/adr/0003). */
 import { parseUrn } from "../../../provider/engine/engine-names";
 import type { PendingCreate } from "../../../provider/engine/state/stack-export";
 import { PortcullisError } from "../../../provider/shared/errors";

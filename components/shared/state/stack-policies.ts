@@ -1,4 +1,4 @@
-/** Finds the documents of the managed policies that the stack declares, by the inputs that name them (docs/adr/0106). */
+/** Finds the documents of the managed policies that the stack declares, by the inputs that name them (docs/adr/0089). */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";

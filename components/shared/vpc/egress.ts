@@ -1,4 +1,4 @@
-/** Decides whether the ranges to which HTTPS is allowed contain a destination (docs/adr/0067). */
+/** Decides whether the ranges to which HTTPS is allowed contain a destination (docs/adr/0061). */
 import { coversAllRanges, coversRange, parseRange, type AddressRange } from "../../../provider/shared/ranges";
 import {
     coversInternet,

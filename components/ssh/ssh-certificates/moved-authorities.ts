@@ -1,4 +1,4 @@
-/** Refuses a change to the `vault` argument of SshCertificates that would replace all its SSH CAs (docs/adr/0033). */
+/** Refuses a change to the `vault` argument of SshCertificates that would replace all its SSH CAs (docs/adr/0014). */
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { assertSafeRename, type DeployedContext } from "../../shared/labels";

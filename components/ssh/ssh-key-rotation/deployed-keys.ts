@@ -1,4 +1,4 @@
-/** Finds the KMS keys of earlier deployments, which may still encrypt versions of the SSH secret (docs/adr/0033). */
+/** Finds the KMS keys of earlier deployments, which may still encrypt versions of the SSH secret (docs/adr/0015). */
 import type { DeployedChild } from "../../shared/state/find-deployment";
 
 export interface DeployedKeys {

@@ -1,4 +1,4 @@
-/** Checks that a VaultCluster's nodes reach what they boot from, and that its clients' ranges fit the VPC (docs/adr/0067). */
+/** Checks that a VaultCluster's nodes reach what they boot from, and that its clients' ranges fit the VPC (docs/adr/0061). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { listDeclared } from "../../../provider/engine/classes/internals";

@@ -1,4 +1,4 @@
-/** Completes a ledger from the stack's state, which is ahead of it whenever a job has not committed it (docs/adr/0077). */
+/** Completes a ledger from the stack's state, which is ahead of it whenever a job has not committed it (docs/adr/0016). */
 import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
 import { canonicalJson } from "../../shared/canonical-json";

@@ -1,6 +1,6 @@
 /**
  * Finds deviations of a CloudHSM quorum token from AWS's few documented examples. A deviation does not prove that the
- * token is invalid, so an approver may accept the deviation by name with `--accept` (docs/adr/0032). A token's raw data
+ * token is invalid, so an approver may accept the deviation by name with `--accept` (docs/adr/0016). A token's raw data
  * (`approvalData`) holds one record per HSM. A "service" is the category of operations that the token allows.
  */
 import type { Violation } from "../violations";

@@ -1,4 +1,4 @@
-/** Tells the provider of an OUTSCALE resource which accounts the stack is deployed to (docs/adr/0075). */
+/** Tells the provider of an OUTSCALE resource which accounts the stack is deployed to (docs/adr/0053). */
 import * as pulumi from "@pulumi/pulumi";
 import { explicitProviderName, type DeployedAccounts } from "../declarations";
 import { DYNAMIC_PACKAGE, OTHER_OUTSCALE_TYPES, PACKAGE, toEngineTypes } from "../engine-names";

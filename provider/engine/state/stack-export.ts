@@ -1,4 +1,4 @@
-/** Reads the stack's state with the Pulumi CLI, where no program can hand it to the provider (docs/adr/0075). */
+/** Reads the stack's state with the Pulumi CLI, where no program can hand it to the provider (docs/adr/0053). */
 import { execFile } from "node:child_process";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";

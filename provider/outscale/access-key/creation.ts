@@ -1,4 +1,4 @@
-/** Creates an access key, verifies that it works, and removes keys left over from failed attempts (docs/adr/0007). */
+/** Creates an access key, verifies that it works, and removes keys left over from failed attempts (docs/adr/0003). */
 import { PortcullisError } from "../../shared/errors";
 import { PartialFailure, type Context } from "../../engine/resource";
 import { PENDING_TAG_PREFIX, type AccessKeyInputs } from "./inputs";

@@ -1,4 +1,4 @@
-/** Keeps a deployed stack that names no profile with its account, wherever octl's mark is (docs/adr/0059). */
+/** Keeps a deployed stack that names no profile with its account, wherever octl's mark is. */
 import { z } from "zod";
 import type { Context, ReadConfig } from "../../engine/resource";
 import { parseValidItems } from "../../engine/declarations";

@@ -1,4 +1,4 @@
-/** Gives a resource the state of others: as the program has read it or, failing that, from the CLI (docs/adr/0075). */
+/** Gives a resource the state of others: as the program has read it or, failing that, from the CLI (docs/adr/0053). */
 import { explicitProviderName, type DeployedAccounts } from "../../engine/declarations";
 import { toEngineTypes } from "../../engine/engine-names";
 import type { ExportedResource } from "../../engine/state/exported-state";

@@ -1,6 +1,6 @@
 /**
  * Checks how Pulumi itself gets in when AccountMfa has no client's private key. Pulumi then presents the certificate in
- * its settings, which is never stored (docs/adr/0058).
+ * its settings, which is never stored (docs/adr/0023).
  */
 import { z } from "zod";
 import { UNKNOWN, type CheckFailure } from "../../engine/resource";

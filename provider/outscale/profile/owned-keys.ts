@@ -1,4 +1,4 @@
-/** Separates the keys of a profile that SdkProfile writes from those of the user and of octl (docs/adr/0059). */
+/** Separates the keys of a profile that SdkProfile writes from those of the user and of octl. */
 import { canonicalJson } from "../../shared/canonical-json";
 import type { ProfileValue } from "../../shared/files/drift";
 

@@ -40,7 +40,7 @@ export interface RecordState extends RecordInputs {
 
 const CRITERIA = ["ruleId", "description", "caIds", "cns", "ipRanges"] as const;
 
-/** Reads the rule once, at creation, and changes nothing on the account (docs/adr/0005). */
+/** Reads the rule once, at creation, and changes nothing on the account (docs/adr/0003). */
 export const apiAccessRuleRecord: ResourceType<RecordInputs, RecordState, OutscaleApi> = {
     token: "outscale:ApiAccessRuleRecord",
     schema,

@@ -1,4 +1,4 @@
-/** Decides which profile applies if none is named: the one that octl has marked, or `default` (docs/adr/0059). */
+/** Decides which profile applies if none is named: the one that octl has marked, or `default`. */
 import { PortcullisError } from "../../shared/errors";
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import type { ProfileMarks } from "./profiles";

@@ -1,5 +1,5 @@
 /**
- * Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0082),
+ * Describes what `allowLockout` must confirm besides a gate's losses, such as what an adoption removes (docs/adr/0081),
  * and computes the value that confirms both.
  */
 import { canonicalJson, digestValue } from "../canonical-json";

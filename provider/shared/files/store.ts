@@ -1,5 +1,5 @@
 /**
- * Changes a config file atomically, one process at a time (docs/adr/0011).
+ * Changes a config file atomically, one process at a time.
  * A lock file excludes other processes. However, a lock that looks stale can be taken over while its owner is still
  * running. To be safe against that, each change deletes all other drafts (temporary files), reads the file, writes its
  * own draft, checks that it still holds the lock, and renames the draft. A process that has lost the lock finds its

@@ -1,4 +1,4 @@
-/** Reads what the server stores about its recovery key. No API reports it, so this streams a snapshot (docs/adr/0050). */
+/** Reads what the server stores about its recovery key. No API reports it, so this streams a snapshot (docs/adr/0009). */
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";

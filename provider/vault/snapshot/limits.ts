@@ -1,4 +1,4 @@
-/** Defines the time limits for a snapshot's transfer, which allow 2 GiB at 0.5 MB/s (docs/adr/0079). */
+/** Defines the time limits for a snapshot's transfer, which allow 2 GiB at 0.5 MB/s (docs/adr/0025). */
 
 const SLOW_LINK_BYTES_PER_MS = 500;
 

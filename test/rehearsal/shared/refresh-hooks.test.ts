@@ -1,4 +1,4 @@
-/** The resource hooks of docs/adr/0112 under Pulumi's ordinary commands, in a Node program and through the plugin. */
+/** The resource hooks of docs/adr/0083 under Pulumi's ordinary commands, in a Node program and through the plugin. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";

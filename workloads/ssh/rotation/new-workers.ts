@@ -1,6 +1,6 @@
 /**
  * Installs the SSH key on workers (the EC2 instances that accept the key) as they start, and deletes the records of
- * terminated workers. Runs in the rotation's Lambda function (docs/adr/0039).
+ * terminated workers. Runs in the rotation's Lambda function (docs/adr/0015).
  */
 import pLimit from "p-limit";
 import { PortcullisError } from "../../../provider/shared/errors";

@@ -1,4 +1,4 @@
-/** Decides whether a server has applied a snapshot, for every command that restores one (docs/adr/0094). */
+/** Decides whether a server has applied a snapshot, for every command that restores one (docs/adr/0025). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { closeAfter } from "../../../../provider/vault/client/calls";

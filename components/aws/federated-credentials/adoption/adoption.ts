@@ -1,4 +1,4 @@
-/** Compares a program with the provider and the roles that it takes over (docs/adr/0082). It has no I/O. */
+/** Compares a program with the provider and the roles that it takes over (docs/adr/0081). It has no I/O. */
 import { hasUnknown } from "../../../../provider/engine/inputs";
 import { readCondition, type Entry, type Gate } from "../../../../provider/shared/access/gate";
 import type { Removal } from "../../../../provider/shared/access/removals";

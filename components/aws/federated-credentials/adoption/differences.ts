@@ -1,4 +1,4 @@
-/** Names what an existing role or identity provider has, and a program does not declare (docs/adr/0082). */
+/** Names what an existing role or identity provider has, and a program does not declare (docs/adr/0081). */
 import { hasUnknown } from "../../../../provider/engine/inputs";
 import { matchesAny } from "../../../../provider/shared/access/patterns";
 import type { Removal } from "../../../../provider/shared/access/removals";

@@ -1,4 +1,4 @@
-/** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0082). */
+/** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0081). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../../provider/engine/classes/engine";
 import { listValues, readCondition, type Gate } from "../../../../provider/shared/access/gate";

@@ -1,4 +1,4 @@
-/** Works out from an object's conditions what its Gateway controller still objects to (docs/adr/0063). */
+/** Works out from an object's conditions what its Gateway controller still objects to (docs/adr/0031). */
 import { z } from "zod";
 
 const conditionsSchema = z

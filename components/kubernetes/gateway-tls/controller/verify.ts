@@ -1,4 +1,4 @@
-/** Fails an update unless the controller accepts the Gateway and its routes, or says what is unverified (docs/adr/0063). */
+/** Fails an update unless the controller accepts the Gateway and its routes, or says what is unverified (docs/adr/0031). */
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";

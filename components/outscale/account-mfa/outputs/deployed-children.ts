@@ -1,4 +1,4 @@
-/** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0075). */
+/** Selects what the provider's checks need of the deployed children of AccountMfa components (docs/adr/0053). */
 import { readStackState, type StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import { parseResourceName, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { filterByToken } from "../../../../provider/engine/state/stored-resources";

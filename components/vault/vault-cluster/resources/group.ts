@@ -89,7 +89,7 @@ export function createGroup(context: TaggedContext, args: GroupArgs): Group {
 }
 
 /**
- * Returns `waitForCapacityTimeout`. It is always zero, which turns the AWS provider's wait off (docs/adr/0028). Any
+ * Returns `waitForCapacityTimeout`. It is always zero, which turns the AWS provider's wait off (docs/adr/0020). Any
  * change of the text updates the group, and starts its instance refresh if it declares one. So the counter `refreshes`
  * is written as a fraction of a nanosecond, which the provider rounds down.
  */

@@ -34,7 +34,7 @@ export interface SealKeyInputs {
 
 /**
  * Creates the seal key and its replicas, unless the user gives a key. Only a development cluster's key without
- * `replicaRegions` is deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0066).
+ * `replicaRegions` is deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0048).
  */
 export function createSealKey(
     context: ClusterContext,

@@ -100,7 +100,7 @@ export function buildNodePolicy(scope: ArnScope, resources: NodeResources): Poli
             Resource: [groupArn],
         },
         // An SSM agent that is denied this takes the account's Default Host Management role, which allows sessions.
-        // On its own, the action opens no channel (docs/adr/0070).
+        // On its own, the action opens no channel (docs/adr/0044).
         {
             Sid: "NoDefaultHostManagement",
             Effect: "Allow",

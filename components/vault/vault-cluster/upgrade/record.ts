@@ -27,7 +27,7 @@ export interface ClusterHistory {
 
 /**
  * An empty child component that only holds outputs. Pulumi stores them as soon as they are known, because the component
- * has no children to wait for (docs/adr/0028).
+ * has no children to wait for (docs/adr/0020).
  */
 export class ClusterRecord extends pulumi.ComponentResource {
     constructor({ name, parent, protection }: ComponentContext) {

@@ -1,5 +1,5 @@
 /**
- * Decides whether a deployment replaces a Vault cluster's nodes, and whether to retry an upgrade (docs/adr/0028). A
+ * Decides whether a deployment replaces a Vault cluster's nodes, and whether to retry an upgrade (docs/adr/0020). A
  * "release" is one combination of the nodes' image and settings.
  */
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** Finds the new subjects that no token is likely to have, and the deployed ones that a change corrects (docs/adr/0104). */
+/** Finds the new subjects that no token is likely to have, and the deployed ones that a change corrects (docs/adr/0043). */
 import { canonicalJson } from "../../canonical-json";
 import { groupBy } from "../../group-by";
 import type { GateChange } from "../compare";

@@ -132,7 +132,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
     "^VaultCluster\\.egressCidrs\\.\\*: .*\\.cidrIpv4 is unknown":
         "It is the rule's range, but replacing the only one is refused as a lock-out.",
     "^VaultCluster\\.(subnets|subnetIds|image|volumeKeyArn|tags)\\b.*(rolling|refreshes|description|instanceRefresh|waitForCapacityTimeout) is unknown":
-        "Whether an upgrade is started, or started again, depends on what running nodes have (docs/adr/0028).",
+        "Whether an upgrade is started, or started again, depends on what running nodes have (docs/adr/0020).",
 };
 
 /** What AccountMfa reads of its children. An output without a value is unknown in every preview. */
