@@ -89,6 +89,7 @@ describe("the quickstart, kept", function () {
         assert.ok(printed.includes(line), printed);
         assertSays(printed, readFileSync("examples/outscale/index.ts", "utf8"));
         assertSays(printed, readBlock("README.md", "What a preview shows", "diff"));
+        assertSays(printed, readBlock("README.md", "What a preview shows", "console"));
         assert.ok(printed.includes(readReadmeRefusal()), printed);
     });
 

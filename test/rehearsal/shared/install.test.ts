@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { startOutscaleEmulator } from "../../../emulators/outscale";
@@ -99,8 +99,8 @@ describe("the package, installed", function () {
     }
 
     it("is installed by the guide's command, which the table has too", () => {
-        const command = readBlock("docs/start/install.md", "1. Install the package", "sh").trim();
-        assert.equal(installCommand("npm", "Git", "git+https://HOST/PATH.git"), command);
+        const command = readBlock("docs/start/install.md", "1. Install the package", "sh", 1).trim();
+        assert.equal(installCommand("npm", "a tarball", `./${basename(tarball())}`), command);
     });
 
     it("needs no install scripts if it is a release, as in the workflow for pull requests", () => {

@@ -146,7 +146,7 @@ jobs:
           docker cp . program:/project
           docker exec program npm ci --ignore-scripts --allow-git=root
           if ! docker exec program test -d node_modules/pulumi-portcullis/dist; then
-            echo "::error::pulumi-portcullis is not built, because this job runs no install scripts. Install a release or a tarball: see its docs/start/install.md."
+            echo "::error::pulumi-portcullis is not built, because this job runs no install scripts. Install a tarball: see its docs/start/install.md."
             exit 1
           fi
       - name: Preview

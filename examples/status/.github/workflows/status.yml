@@ -40,7 +40,7 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      # Without install scripts, Portcullis must come from a release or a tarball: see its docs/start/install.md.
+      # Without install scripts, Portcullis must come from a tarball: see its docs/start/install.md.
       - run: npm ci --ignore-scripts --allow-git=root
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
