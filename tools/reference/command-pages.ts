@@ -1,7 +1,7 @@
 /** Renders the reference pages of the `portcullis` commands and their exit codes, from the commands' own help. */
 import { createProgram } from "../../cli/commands";
 import { flattenCommands, getCommandPath, renderHelp } from "../../cli/shared/command-line";
-import { renderTable } from "./pages";
+import { renderTable } from "./markdown";
 
 const HELP_WIDTH = 100;
 
@@ -29,11 +29,26 @@ export function readCommands(): readonly CommandInfo[] {
 
 export function renderCommandPage({ name, helps }: CommandInfo): string {
     const title = `portcullis ${name}`;
+    const described = new Set<string>();
     const sections = [...helps].flatMap(([path, help]) => [
         ...(path === title ? [] : [`## ${path}`]),
-        `\`\`\`text\n${help}\n\`\`\``,
+        `\`\`\`text\n${shortenHelp(help, described)}\n\`\`\``,
     ]);
     return [`# ${title}`, ...sections, ""].join("\n\n");
+}
+
+/** Only names the options that an earlier subcommand has described, and adds the others to `described`. */
+function shortenHelp(help: string, described: Set<string>): string {
+    const squeeze = (text: string): string => text.replaceAll(/\s+/g, " ");
+    return help.replaceAll(/(?:^ {2}-.*\n?(?: {4,}.*\n?)*)+/gm, (group) => {
+        const options = group.trimEnd().split(/\n(?= {2}-)/);
+        const repeated = options.filter((option) => described.has(squeeze(option)));
+        const fresh = options.filter((option) => !repeated.includes(option));
+        for (const option of fresh) described.add(squeeze(option));
+        const flags = repeated.map((option) => /--[\w-]+/.exec(option)?.[0]).join(", ");
+        const lines = flags === "" ? fresh : [...fresh, `  As above: ${flags}`];
+        return `${lines.join("\n")}${group.endsWith("\n") ? "\n" : ""}`;
+    });
 }
 
 export function renderExitCodesPage(commands: readonly CommandInfo[]): string {

@@ -6,7 +6,7 @@ import {
     MAX_TAGS,
     MAX_YAML_VALUES,
 } from "../../provider/shared/input/limits";
-import { renderTable } from "./pages";
+import { renderTable } from "./markdown";
 
 export function renderLimitsPage(): string {
     const rows = [

@@ -38,6 +38,11 @@ export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string>
     const schema = renderPackageSchema(sources, components, resources);
     // The cast is safe: the line above has rendered a schema.
     const names = listPropertyNames(JSON.parse(schema) as Schema);
+    const resourcePages = importableResources.map((each) => ({ ...each, file: toPageFileName(each.name) }));
+    const pages = [
+        ...components.map((each) => ({ ...each, file: toPageFileName(each.name) })),
+        ...resourcePages.map((page) => ({ ...page, file: `resources/${page.file}` })),
+    ];
     const files = [
         ["generated/component-arguments.ts", renderArgumentSpecs(components, names)],
         [SCHEMA_FILE, schema],
@@ -50,11 +55,11 @@ export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string>
         ...components.map((component) => {
             const pageFile = toPageFileName(component.name);
             const example = readFileSync(join(root, EXAMPLES_FOLDER, pageFile.replace(/md$/, "ts")), "utf8");
-            return [`${PAGES_FOLDER}/${pageFile}`, renderComponentPage(component, example)] as const;
+            return [`${PAGES_FOLDER}/${pageFile}`, renderComponentPage(component, example, pages)] as const;
         }),
-        ...importableResources.map((resource) => {
-            const path = `${PAGES_FOLDER}/resources/${toPageFileName(resource.name)}`;
-            return [path, renderResourcePage(resource)] as const;
+        ...resourcePages.map((resource, index) => {
+            const path = `${PAGES_FOLDER}/resources/${resource.file}`;
+            return [path, renderResourcePage(resource, resourcePages.slice(0, index))] as const;
         }),
     ] as const;
     const oxfmt = join(root, "node_modules", ".bin", "oxfmt");

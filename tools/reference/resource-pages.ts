@@ -1,13 +1,16 @@
 /** Renders the Markdown reference page of a resource. */
-import { toPageFileName, buildArgumentRows, renderTable } from "./pages";
+import { buildAllRows, renderArgumentTable, type OtherPage } from "./argument-tables";
+import { renderTable } from "./markdown";
+import { toPageFileName } from "./pages";
 import type { ImportableResource } from "./resources";
 
-export function renderResourcePage(resource: ImportableResource): string {
+/** @param earlierPages the pages of other resources, to which it refers for arguments that they share */
+export function renderResourcePage(resource: ImportableResource, earlierPages: readonly OtherPage[]): string {
     const { name, comment, importInfo, arguments: args, outputs, secrets, createdBy } = resource;
     const requiredNames = Object.keys(args).filter((argument) => args[argument]?.isRequired);
     const exampleArgs = requiredNames.length === 0 ? "{}" : `{ ${requiredNames.join(", ")} }`;
-    const outputRows = buildArgumentRows(outputs, "");
-    const outputTable = renderTable(["output", "type", "what it is"], outputRows);
+    const outputRows = buildAllRows(outputs);
+    const outputTable = renderTable(["output (bold: always set)", "type", "what it is"], outputRows);
     const secretsNote = `Encrypted in state, whatever you pass: ${secrets.map((secret) => `\`${secret}\``).join(", ")}.`;
     return [
         `# ${name}`,
@@ -15,9 +18,8 @@ export function renderResourcePage(resource: ImportableResource): string {
         `\`\`\`ts\nimport { ${importInfo.importName} } from "${importInfo.module}";\n\nnew ${importInfo.qualifiedName}(name, ${exampleArgs});\n\`\`\``,
         ...(createdBy.length === 0 ? [] : [formatCreatedBy(createdBy)]),
         "## Arguments",
-        "A `*` stands for a key of your choice, and `[]` for each entry of a list. Required arguments are in bold.",
-        renderTable(["argument", "type", "what it is"], buildArgumentRows(args, "")),
-        ...(outputRows.length === 0 ? [] : ["## Outputs", "Bold outputs are always set.", outputTable]),
+        renderArgumentTable(args, earlierPages),
+        ...(outputRows.length === 0 ? [] : ["## Outputs", outputTable]),
         ...(secrets.length === 0 ? [] : ["## Secrets", secretsNote]),
         "",
     ].join("\n\n");

@@ -1,7 +1,7 @@
 /** Converts TypeScript types into the types of Pulumi's package schema, in which object types must have names. */
 import ts from "typescript";
 import type { TypedProperty } from "./outputs";
-import { sortUnion } from "./pages";
+import { sortUnion } from "./markdown";
 import { isPromiseOrOutput, resolveTypeParameter, type Argument, type Shape, getOutputValue } from "./shape";
 import type { Sources } from "./sources";
 
