@@ -81,9 +81,6 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
     const environment = {
         ...buildEngineEnvironment(directory, options.passphrase),
         ...buildAwsIsolationEnvironment(plugins, process.env),
-        // Run Go's garbage collector only near the memory limit. It would otherwise take a tenth of the CLI's time.
-        GOGC: "off",
-        GOMEMLIMIT: "512MiB",
         // Pulumi's language host, `pulumi-language-nodejs`, may be in the CLI's folder.
         PATH: [searchPath, dirname(options.cli.command)].join(delimiter),
         ...options.environment,
