@@ -84,7 +84,7 @@ function toResourceCopy(client: string, { commonName, ...issued }: ClientCertifi
     return {
         name: `${COMPONENT_NAME}-client-${client}`,
         id: serialNumber,
-        inputs: { commonName },
+        inputs: { commonName, clientPath: `${COMPONENT_NAME}/${client}` },
         outputs: {
             certificatePem,
             fingerprintSha1,
@@ -92,15 +92,14 @@ function toResourceCopy(client: string, { commonName, ...issued }: ClientCertifi
             notBefore,
             notAfter,
             privateKeyPem: encodeSecret(issued.privateKeyPem),
-            credentials: encodeSecret(issued.credentials),
         },
     };
 }
 
 /** Issues a certificate with the first client's settings, using the provider's own `create`. */
 async function issueCertificate(
-    { authorityCertificatePem, keyAlgorithm, validity, renewBefore }: ClientCertificateState,
-    { privateKeyPem }: z.output<typeof authorityStateSchema>,
+    { keyAlgorithm, validity, renewBefore }: ClientCertificateState,
+    { certificatePem: authorityCertificatePem, privateKeyPem }: z.output<typeof authorityStateSchema>,
     commonName: string,
 ): Promise<ClientCertificateState> {
     const inputs = { commonName, authorityCertificatePem, keyAlgorithm, validity, renewBefore };

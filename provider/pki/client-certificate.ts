@@ -18,6 +18,7 @@ import { issueClientCertificate, KEY_MISMATCH_REMEDY, type IssuedCertificate } f
 import { DEFAULT_KEY_ALGORITHM, keyMatchesCertificate, normalisePrivateKey } from "./x509/keys";
 import { invalidInput } from "../shared/errors";
 import { isRenewalDue, DURATION_COMPARATORS } from "./renewal-timing";
+import { fingerprintSha1 } from "./x509/pem";
 import { normaliseRequest } from "./x509/request";
 import { HINTS_INPUT } from "../engine/engine-names";
 import { isSecretInput } from "../engine/secret-inputs";
@@ -43,7 +44,10 @@ export interface ClientCertificateInputs extends z.output<typeof inputsSchema> {
 
 /** The inputs and the issued certificate. `privateKeyPem` is secret, and absent with `csrPem`. */
 export interface ClientCertificateState extends ClientCertificateInputs, IssuedCertificate {
-    /** The current and unexpired earlier certificates, with their generated keys, newest first. Secret. */
+    /**
+     * The current and unexpired earlier certificates, with their generated keys, newest first. Secret. Empty for a client
+     * of AccountMfa, which needs only `certificatePem` and `privateKeyPem`, unless an older release has stored them.
+     */
     readonly credentials: readonly Credential[];
     /** The replaced certificates, oldest first: those that are valid, and the last one until its successor is confirmed. */
     readonly earlierCertificatePems?: readonly string[] | undefined;
@@ -75,6 +79,12 @@ const OTHER_PROPERTIES = ["authorityCertificatePem", "authorityKeyFile", "renewB
 const TOKEN = "pki:ClientCertificate";
 
 /**
+ * The CAs' certificates that `check` has seen, by fingerprint. A client of AccountMfa stores only the fingerprint in
+ * `authorityCertificatePem`, because the engine rewrites the whole state at every step.
+ */
+const authorityPems = new Map<unknown, string>();
+
+/**
  * The resource is never replaced: an update issues a new certificate, and the previous one stays valid until it
  * expires. Each new certificate gets a new key, unless there is a CSR. Renewing the CA with the same key keeps the
  * certificate.
@@ -100,11 +110,16 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
     checkInRun(inputs, oldInputs, { now, declared }) {
         const result = clientCertificate.check(inputs, now(), oldInputs);
         const hints = hintsSchema.parse(inputs[HINTS_INPUT]);
-        if (hints !== undefined)
+        if (hints !== undefined) {
+            const pem = result.inputs.authorityCertificatePem;
+            const authorityCertificatePem =
+                isKnown<string>(pem) && result.failures.length === 0 ? rememberAuthority(pem) : pem;
+            const clientPath = `${hints.component}/${hints.part}`;
             return Promise.resolve({
                 ...result,
-                inputs: { ...result.inputs, clientPath: `${hints.component}/${hints.part}` },
+                inputs: { ...result.inputs, authorityCertificatePem, clientPath },
             });
+        }
         const isFirstPreview =
             Object.keys(oldInputs).length === 0 && !declared.isDeployment && result.failures.length === 0;
         return Promise.resolve(
@@ -137,7 +152,10 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
 
     diff(state, inputs, now) {
         const properties = [...REISSUE_PROPERTIES, ...OTHER_PROPERTIES];
-        const changed = findChangedProperties(state, inputs, properties, DURATION_COMPARATORS);
+        const changed = findChangedProperties(state, inputs, properties, {
+            ...DURATION_COMPARATORS,
+            authorityCertificatePem: isSameAuthority,
+        });
         const isDue = isRenewalUseful(state, withKnownRenewalInputs(state, inputs), now);
         return { changed: isDue ? [...changed, "notAfter"] : changed, replaces: [] };
     },
@@ -145,7 +163,7 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
     async create(inputs, context) {
         const now = context.now();
         const issued = await issue(inputs, context);
-        const credentials = updateCredentials([], issued, now);
+        const credentials = inputs.clientPath === undefined ? updateCredentials([], issued, now) : [];
         if (inputs.clientPath === undefined) context.log?.(formatNotice(inputs, [], now));
         return { id: issued.serialNumber, state: { ...inputs, ...issued, credentials } };
     },
@@ -157,15 +175,15 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
         const now = context.now();
         const isNew = isReissued(state, inputs, now);
         const issued = isNew ? await issue(inputs, context) : pickIssuedFields(state);
+        const before = updateCredentials(state.credentials, state, now);
         // AccountMfa's plan keeps the one replaced key that Pulumi may still need.
-        if (isNew) recordReplaced(issued.certificatePem, state.credentials, context.declared);
-        const needsEarlierKeys =
-            inputs.clientPath === undefined && !isConfirmed(issued.serialNumber, inputs.inUse ?? []);
+        if (isNew) recordReplaced(issued.certificatePem, before, context.declared);
+        const earlier = isConfirmed(issued.serialNumber, inputs.inUse ?? []) ? [] : before;
         const earlierCertificatePems = updateEarlierPems(state, { ...inputs, ...issued }, now);
         const next = {
             ...inputs,
             ...issued,
-            credentials: updateCredentials(needsEarlierKeys ? state.credentials : [], issued, now),
+            credentials: inputs.clientPath === undefined ? updateCredentials(earlier, issued, now) : [],
             ...((isNew ||
                 hasUnlistedCertificates(id, state) ||
                 state.earlierCertificatePems !== undefined) && { earlierCertificatePems }),
@@ -180,6 +198,22 @@ export const clientCertificate: ResourceType<ClientCertificateInputs, ClientCert
     delete: () => Promise.resolve(),
 };
 
+function rememberAuthority(pem: string): string {
+    const fingerprint = fingerprintSha1(pem);
+    authorityPems.set(fingerprint, pem);
+    return fingerprint;
+}
+
+/** Returns the CA's certificate. Undefined only if the program has not given it in this run, as in a refresh. */
+function findAuthorityPem({ authorityCertificatePem: stored }: ClientCertificateInputs): string | undefined {
+    return stored.startsWith("-----") ? stored : authorityPems.get(stored);
+}
+
+/** The state of an older release has the certificate where the inputs have its fingerprint. */
+function isSameAuthority(stored: unknown, input: unknown): boolean {
+    return stored === input || stored === authorityPems.get(input);
+}
+
 /** In a preview, an authority whose certificate is unknown is taken to be renewed with the same key. */
 function isReissued(
     state: ClientCertificateState,
@@ -192,8 +226,11 @@ function isReissued(
     if (!isKnown<string>(inputs.authorityCertificatePem))
         return isRenewalDue(state.notAfter, known.renewBefore, now);
     if (isRenewalUseful(state, known, now)) return true;
+    const authorityPem = findAuthorityPem(known);
     return (
-        known.authorityCertificatePem !== state.authorityCertificatePem && !isStillTrusted(state, known, now)
+        authorityPem !== undefined &&
+        !isSameAuthority(state.authorityCertificatePem, known.authorityCertificatePem) &&
+        !isStillTrusted(state, authorityPem, now)
     );
 }
 
@@ -215,20 +252,21 @@ async function issue(
     inputs: ClientCertificateInputs,
     { declared, now }: Context<unknown>,
 ): Promise<IssuedCertificate> {
-    const { authorityCertificatePem } = inputs;
+    const authorityCertificatePem = findAuthorityPem(inputs);
+    if (authorityCertificatePem === undefined) throw new Error("a client was not checked in this run");
     const issuersWithKey = parseValidItems(issuerSchema, [inputs, ...declared.listInputs(TOKEN)]);
     const issuer = issuersWithKey.find((ca) => ca.authorityCertificatePem === authorityCertificatePem);
     const validity = parseDuration(inputs.validity, "validity");
-    return issueClientCertificate({ ...inputs, ...issuer, validity }, now());
+    return issueClientCertificate({ ...inputs, ...issuer, authorityCertificatePem, validity }, now());
 }
 
 function pickIssuedFields(state: ClientCertificateState): IssuedCertificate {
-    const { certificatePem, notBefore, notAfter, fingerprintSha1, serialNumber, privateKeyPem } = state;
+    const { certificatePem, notBefore, notAfter, serialNumber, privateKeyPem } = state;
     return {
         certificatePem,
         notBefore,
         notAfter,
-        fingerprintSha1,
+        fingerprintSha1: state.fingerprintSha1,
         serialNumber,
         ...(privateKeyPem === undefined ? {} : { privateKeyPem }),
     };
@@ -253,20 +291,20 @@ function withKnownRenewalInputs(
  * always renewed.
  */
 function isRenewalUseful(state: ClientCertificateState, inputs: ClientCertificateInputs, now: Date): boolean {
-    if (!isRenewalDue(state.notAfter, inputs.renewBefore, now)) return false;
+    const authorityPem = findAuthorityPem(inputs);
+    if (authorityPem === undefined || !isRenewalDue(state.notAfter, inputs.renewBefore, now)) return false;
     const expiry = Date.parse(state.notAfter);
-    const authorityExpiry = readValidityPeriod(inputs.authorityCertificatePem).notAfter.getTime();
+    const authorityExpiry = readValidityPeriod(authorityPem).notAfter.getTime();
     const nextExpiry = Math.min(now.getTime() + parseDuration(inputs.validity, "validity"), authorityExpiry);
     // X.509 times have whole seconds, so round down before comparing.
     return now.getTime() >= expiry || Math.floor(nextExpiry / 1000) * 1000 > expiry;
 }
 
 /** Checks that the certificate verifies against the CA's current certificate, and does not outlive it. */
-function isStillTrusted(state: ClientCertificateState, inputs: ClientCertificateInputs, now: Date): boolean {
-    const { authorityCertificatePem } = inputs;
+function isStillTrusted(state: ClientCertificateState, authorityPem: string, now: Date): boolean {
     return (
-        verifyClientCertificate(state.certificatePem, authorityCertificatePem, now).trusted &&
-        Date.parse(state.notAfter) <= readValidityPeriod(authorityCertificatePem).notAfter.getTime()
+        verifyClientCertificate(state.certificatePem, authorityPem, now).trusted &&
+        Date.parse(state.notAfter) <= readValidityPeriod(authorityPem).notAfter.getTime()
     );
 }
 

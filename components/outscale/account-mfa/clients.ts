@@ -23,8 +23,8 @@ export interface Client {
     readonly issuer?: pulumi.Output<string>;
     /** Absent if the key is held elsewhere, such as on a smart card. */
     readonly privateKeyPem?: pulumi.Output<string>;
-    /** The client's certificate with its key, as a list. Absent without a private key. */
-    readonly credentials?: pulumi.Input<PresentedCertificateArgs[]>;
+    /** Lists the client's certificates with their keys, newest first. Absent without a private key. */
+    readonly listCredentials?: () => pulumi.Input<PresentedCertificateArgs[]>;
 }
 
 export function createClients(
@@ -47,7 +47,7 @@ function useExistingCertificate(name: string, { certificatePem, privateKeyPem }:
     const client = { name, certificatePem: certificate, commonName };
     if (privateKeyPem === undefined) return client;
     const pair = { certificatePem: certificate, privateKeyPem: pulumi.secret(privateKeyPem) };
-    return { ...client, ...pair, credentials: [pair] };
+    return { ...client, ...pair, listCredentials: () => [pair] };
 }
 
 /** Returns "" if the certificate is invalid (the provider reports that later) or missing (under Pulumi's mocks). */
@@ -79,8 +79,16 @@ function issueCertificate(
     const client = { name: clientName, commonName, certificatePem };
     if (args.csrPem !== undefined) return client;
     // Without a CSR, the provider always generates a key.
-    const key = certificate.privateKeyPem.apply((pem) => pem ?? "");
-    return { ...client, privateKeyPem: pulumi.secret(key), credentials: certificate.credentials };
+    const pair = {
+        certificatePem,
+        privateKeyPem: pulumi.secret(certificate.privateKeyPem.apply((pem) => pem ?? "")),
+    };
+    // The list is empty unless an older release has stored it. Pulumi's mocks leave it out.
+    const listCredentials = () =>
+        certificate.credentials.apply((stored: PresentedCertificateArgs[] | undefined) =>
+            pulumi.output(stored?.length === 0 ? [pair] : (stored ?? [])),
+        );
+    return { ...client, ...pair, listCredentials };
 }
 
 /** Resolves `protect`: the identities that no change may lock out. Default: every client, from any address. */

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { acceptsCertificate } from "../../../provider/outscale/certificates/admission";
 import { ANY_IPV4 } from "../../../provider/shared/ranges";
+import type { PresentedCertificateArgs } from "../../../provider/outscale/classes/shared";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { CertificateRuleArgs } from "./args";
@@ -12,7 +13,7 @@ import type { AccountSettings } from "./schema";
 
 export interface Operator {
     /** The operator's certificates, newest first; undefined if Pulumi has no client's private key. */
-    readonly credentials: Client["credentials"];
+    readonly credentials: pulumi.Input<PresentedCertificateArgs[]> | undefined;
     /** The operator's name, if every rule lists only other common names. */
     readonly refusedName?: string;
 }
@@ -31,7 +32,7 @@ export function chooseOperator(
     if (typeof operator === "object") return { credentials: [operator] };
     const client = findOperator(operator, clients);
     const isRefused = rankClient(client, args.rules) === RANK.fromNowhere;
-    return { credentials: client.credentials, ...(isRefused && { refusedName: operator }) };
+    return { credentials: client.listCredentials?.(), ...(isRefused && { refusedName: operator }) };
 }
 
 function rankClient(client: Client, rules: AccountSettings["rules"]): number {
@@ -45,7 +46,7 @@ function chooseDefaultOperator(
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): Operator {
     const candidates = clients
-        .filter(({ credentials }) => credentials !== undefined)
+        .filter(({ listCredentials }) => listCredentials !== undefined)
         .map((client) => ({
             client,
             rank: rankClient(client, rules),
@@ -63,11 +64,13 @@ function chooseDefaultOperator(
     const tiedClients = candidates.filter(({ rank }) => rank === best.rank).map(({ client }) => client);
     const refusal = best.rank === RANK.fromNowhere && { refusedName: best.client.name };
     if (tiedClients.length === 1 || !canRunProviders())
-        return { credentials: best.client.credentials, ...refusal };
+        return { credentials: best.client.listCredentials?.(), ...refusal };
     // Among tied clients, keep the operator of the last deployment.
     const chosenCredentials = savedOutputs.then((outputs) => {
         const previousName = findLastOperator(outputs);
-        return (tiedClients.find(({ name }) => name === previousName) ?? best.client).credentials ?? [];
+        return (
+            (tiedClients.find(({ name }) => name === previousName) ?? best.client).listCredentials?.() ?? []
+        );
     });
     return { credentials: pulumi.output(chosenCredentials), ...refusal };
 }
