@@ -3,7 +3,7 @@ import { readPolicy, type ApprovalPolicy } from "../provider/cloudhsm/quorum/pol
 import { PortcullisError } from "../provider/shared/errors";
 import { readFileText } from "../provider/shared/input/file-text";
 import { InputRefused, LIMITS } from "../provider/shared/input/limits";
-import { errorCode } from "../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../provider/shared/error-code";
 import { locatePage } from "../provider/shared/manual";
 
 export { HsmCluster } from "../components/cloudhsm/hsm-cluster/hsm-cluster";
@@ -44,7 +44,10 @@ function readPolicyText(path: string): string {
         throw new PortcullisError({
             code: "InvalidInput",
             problem: `The approval policy ${path} cannot be read (${errorCode(error)}).`,
-            remedy: `Write it as ${locatePage("docs/reference/topics/cloudhsm-cluster.md")} shows, or correct the path.`,
+            remedy:
+                errorCode(error) === "ENOENT"
+                    ? `Write it as ${locatePage("docs/reference/topics/cloudhsm-cluster.md")} shows, or correct the path.`
+                    : adviseOnFile(error),
             cause: error,
         });
     }

@@ -3,7 +3,7 @@ import { constants } from "node:os";
 import { styleText } from "node:util";
 import { Option, type Command, type CommanderError } from "commander";
 import { joinNames } from "../../provider/shared/text/join-names";
-import { getSystemCode } from "../../provider/shared/error-code";
+import { adviseIfFileError, getSystemCode } from "../../provider/shared/error-code";
 import { shortenMessage } from "../../provider/shared/text/shorten";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { HELP_CONFIGURATION, formatEnvironmentHelp } from "./help";
@@ -34,7 +34,8 @@ export function renderHelp(command: Command): string {
 /** Prints an error and sets the exit code to 1. The process exits when its pending work is done. */
 export function reportFatalError(error: unknown): void {
     process.exitCode = 1;
-    const message = error instanceof Error ? error.message : String(error);
+    const advice = adviseIfFileError(error);
+    const message = (error instanceof Error ? error.message : String(error)) + (advice && `.${advice}`);
     const name = styleText("red", "portcullis:", { stream: process.stderr });
     process.stderr.write(`${name} ${escapeMultiline(shortenMessage(message))}\n`);
 }

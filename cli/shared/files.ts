@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readFileTextAsync, readStandardInput } from "../../provider/shared/input/file-text";
 import { InputRefused, LIMITS, type Limit } from "../../provider/shared/input/limits";
-import { errorCode } from "../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../provider/shared/error-code";
 
 /** Standard input and pipes can be read only once, but a command may need their text again. */
 const streamCache = new Map<string, { readonly flag: string; readonly text: Promise<string> }>();
@@ -20,8 +20,7 @@ export async function readText(path: string, flag: string, limit: Limit = LIMITS
         const code = errorCode(error);
         if (code === "ENOENT")
             throw invalidFlagError(flag, `${subject} does not exist.`, "Correct the path.");
-        const remedy = "Correct the path, or its permissions.";
-        throw invalidFlagError(flag, `${subject} cannot be read (${code}).`, remedy);
+        throw invalidFlagError(flag, `${subject} cannot be read (${code}).`, adviseOnFile(error));
     }
 }
 

@@ -3,6 +3,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PortcullisError } from "../../provider/shared/errors";
+import { errorCode } from "../../provider/shared/error-code";
 
 /** A socket path is limited to about 100 characters, and ssh appends a temporary suffix to a control socket's path. */
 const MAX_PARENT_LENGTH = 55;
@@ -13,21 +14,22 @@ export function isSshSafePath(path: string): boolean {
 }
 
 export function createPrivateFolder(): string {
-    const candidates = [process.env.XDG_RUNTIME_DIR ?? "", tmpdir(), "/tmp"];
-    const shortPaths = candidates.filter((path) => path !== "" && path.length < MAX_PARENT_LENGTH);
+    const candidates = new Set([process.env.XDG_RUNTIME_DIR ?? "", tmpdir(), "/tmp"]);
+    const shortPaths = [...candidates].filter((path) => path !== "" && path.length < MAX_PARENT_LENGTH);
     const unsafePaths = shortPaths.filter((path) => !isSshSafePath(path));
+    const failures: string[] = [];
     // Paths with special characters are tried last, because ssh may misread them.
     for (const parent of [...shortPaths.filter(isSshSafePath), ...unsafePaths]) {
         try {
             // mkdtemp creates the folder with mode 0700.
             return mkdtempSync(join(parent, "portcullis-ssh-"));
-        } catch {
-            // Try the next candidate.
+        } catch (error) {
+            failures.push(`${parent} (${errorCode(error)})`);
         }
     }
     throw new PortcullisError({
         code: "InvalidConfiguration",
-        problem: `No folder can be created in ${candidates.join(", ")}.`,
-        remedy: "Set TMPDIR to a writable folder with a short path.",
+        problem: `No temporary folder for ssh can be created in ${failures.join(" or ")}.`,
+        remedy: `Set TMPDIR to a writable folder with free space, whose path has fewer than ${MAX_PARENT_LENGTH} characters.`,
     });
 }

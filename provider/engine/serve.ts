@@ -38,6 +38,7 @@ import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalog
 import { fromEngine, toEngine } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
 import { getNaming, nameProperty, quoteArgument, withNaming, type Naming } from "../shared/text/naming";
+import { adviseIfFileError } from "../shared/error-code";
 
 export type { ReadConfig } from "./resource";
 
@@ -370,9 +371,12 @@ async function savePartialState<T>(
 
 /**
  * Removes the stack trace from an expected error, since Pulumi would print the trace to users. An error is expected if
- * it has a custom name and does not indicate a bug.
+ * it is a file's error, which also gets its remedy, or if it has a custom name and does not indicate a bug.
  */
 function withoutStackTrace(error: unknown): unknown {
+    const advice = adviseIfFileError(error);
+    if (error instanceof Error && advice !== "")
+        return Object.assign(error, { message: `${error.message}.${advice}`, stack: "" });
     if (error instanceof Error && error.name !== "Error" && !isBug(error)) error.stack = "";
     return error;
 }

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { invalidInput, PortcullisError } from "../shared/errors";
 import { writeNewFile } from "../shared/files/new-file";
-import { errorCode } from "../shared/error-code";
+import { adviseOnFile, errorCode } from "../shared/error-code";
 import { decryptPrivateKey, encryptPrivateKey } from "./x509/keys";
 import { readFileTextAsync } from "../shared/input/file-text";
 import { LIMITS } from "../shared/input/limits";
@@ -71,7 +71,7 @@ export async function writeKeyFile(file: KeyFile, privateKeyPem: string, propert
         throw invalidInput(
             `${property}.path`,
             `The key file ${file.path} cannot be written (${errorCode(error)}).`,
-            "Choose a path in an existing, writable directory.",
+            adviseOnFile(error),
             error,
         );
     }
@@ -85,7 +85,7 @@ async function readTextIfExists(file: KeyFile, property: string): Promise<string
         throw invalidInput(
             `${property}.path`,
             `The key file ${file.path} cannot be read (${errorCode(error)}).`,
-            "Correct the path or the file's permissions.",
+            adviseOnFile(error),
             error,
         );
     }

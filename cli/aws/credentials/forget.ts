@@ -9,7 +9,7 @@ import { toSessionKey } from "../session/request";
 import { SignInFailed } from "../sign-in/failure";
 import { tryParseJson } from "../../../provider/shared/json";
 import { KeyringUnavailable, listAccounts, removeSecret } from "../../shared/keyring";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { readEndpointOverride } from "../session/endpoint-override";
 import { buildRequest, type ParsedArgs, type ParsedRequest } from "./flags";
 import { printSync } from "./output";
@@ -71,10 +71,8 @@ export async function runForget(args: ParsedArgs): Promise<void> {
     if (keyringFailure !== undefined && (unremoved.length > 0 || !keyringFailure.isAbsent)) {
         throw keyringNotClearedError(keyringFailure, unremoved, fileErrors, folder);
     }
-    if (fileErrors.length > 0) {
-        const remedy = "Correct the folder's permissions, and run this again.";
-        throw new SignInFailed("settings", describeFileProblems(fileErrors), remedy);
-    }
+    if (fileErrors.length > 0)
+        throw new SignInFailed("settings", describeFileProblems(fileErrors), "Then run this again.");
     if (!shouldForgetAll && items.length + keyringOnlyItems.length === 0)
         printSync(
             2,
@@ -90,7 +88,7 @@ function listFiles(folder: string): readonly string[] {
         throw new SignInFailed(
             "settings",
             `Nothing was removed: ${folder} cannot be read (${errorCode(error)}).`,
-            "Correct its permissions or PORTCULLIS_SESSIONS, and run this again.",
+            `${adviseOnFile(error)} PORTCULLIS_SESSIONS sets the folder.`,
         );
     }
 }
@@ -148,12 +146,14 @@ function removeFile(file: string): readonly string[] {
         rmSync(file, { force: true });
         return [];
     } catch (error) {
-        return [`${file} (${errorCode(error)})`];
+        return [
+            `${file} (${errorCode(error)}). ${errorCode(error).endsWith("EISDIR") ? "Remove that folder yourself." : adviseOnFile(error)}`,
+        ];
     }
 }
 
 function describeFileProblems([first, ...others]: readonly string[]): string {
-    return `Could not remove ${first ?? ""}${others.length > 0 ? ` and ${others.length} more files` : ""}.`;
+    return `Could not remove ${others.length > 0 ? `${others.length + 1} files, such as ` : ""}${first ?? ""}`;
 }
 
 function keyringNotClearedError(

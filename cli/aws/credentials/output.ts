@@ -3,7 +3,7 @@ import { fstatSync, writeSync } from "node:fs";
 import { toSignInFailure } from "../session/failure-record";
 import { FAILURE_REASONS } from "../sign-in/failure";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
-import { getSystemCode } from "../../../provider/shared/error-code";
+import { adviseIfFileError, getSystemCode } from "../../../provider/shared/error-code";
 
 /** How long to wait for the reader if the pipe is full. */
 const FULL_PIPE_TIMEOUT_MS = 5_000;
@@ -46,7 +46,7 @@ export function formatFailure(error: unknown): { readonly line: string; readonly
     // Print only the code or name of an unexpected error, because its message may contain secrets.
     const errorName = getSystemCode(error) ?? (error instanceof Error ? error.name : "unknown error");
     return {
-        line: `portcullis: No credentials, because of an unexpected error (${errorName}).\n`,
+        line: `portcullis: No credentials, because of an unexpected error (${errorName}).${adviseIfFileError(error)}\n`,
         exitCode: 1,
     };
 }

@@ -9,7 +9,7 @@ import { getSession, SIGN_IN_LIMIT_MS } from "../session/session";
 import { SessionStore, type CacheMode } from "../session/store";
 import { SignInFailed } from "../sign-in/failure";
 import { raceWithAbort } from "../../../provider/shared/abortable";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseIfFileError, errorCode } from "../../../provider/shared/error-code";
 import type { ParsedArgs, ParsedRequest } from "./flags";
 import { printSync } from "./output";
 import { createLockPause } from "./wait-notice";
@@ -102,5 +102,8 @@ export function watchCallerExit(): AbortSignal {
 /** Only warns, because the credentials are valid even if they cannot be cached. */
 function warnNotSaved(error: unknown): void {
     const code = errorCode(error);
-    printSync(2, `portcullis: The session could not be saved (${code}): the next call signs in again.\n`);
+    printSync(
+        2,
+        `portcullis: The session could not be saved (${code}): the next call signs in again.${adviseIfFileError(error)}\n`,
+    );
 }

@@ -11,7 +11,7 @@ import { SignInFile } from "../session/saved-sign-in";
 import type { SessionStore } from "../session/store";
 import { PromptCancelled, SignInFailed, signInExpiredError } from "../sign-in/failure";
 import type { IdentityProvider, Prompter, IdentityProof } from "../sign-in/identity-provider";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseIfFileError, errorCode } from "../../../provider/shared/error-code";
 import type { ParsedRequest } from "./flags";
 import { printSync } from "./output";
 import { createLockPause } from "./wait-notice";
@@ -124,5 +124,8 @@ function justCancelledError(): SignInFailed {
 
 function warnNotSaved(error: unknown): void {
     const code = errorCode(error);
-    printSync(2, `portcullis: The sign-in could not be saved (${code}): the next role will prompt again.\n`);
+    printSync(
+        2,
+        `portcullis: The sign-in could not be saved (${code}): the next role will prompt again.${adviseIfFileError(error)}\n`,
+    );
 }

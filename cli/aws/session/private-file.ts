@@ -15,7 +15,7 @@ import {
     type Stats,
 } from "node:fs";
 import { dirname } from "node:path";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { SignInFailed } from "../sign-in/failure";
 
 // Windows lacks these two flags. It also lacks Unix owners and modes, but its home folders are private by default.
@@ -80,7 +80,8 @@ export function openPrivateFile(path: string, flags: number): number | undefined
     } catch (error) {
         const code = errorCode(error);
         if (code === "ENOENT") return undefined;
-        return refusePath(path, code === "ELOOP" ? "is a link" : `cannot be opened (${code})`);
+        if (code === "ELOOP") refusePath(path, "is a link");
+        return refusePath(path, `cannot be opened (${code})`, adviseOnFile(error));
     }
     try {
         const stats = fstatSync(descriptor);
@@ -99,7 +100,8 @@ export function createPrivateFolder(folder: string): void {
         createParents(dirname(folder));
         mkdirSync(folder, { mode: 0o700 });
     } catch (error) {
-        if (errorCode(error) !== "EEXIST") refusePath(folder, `cannot be created (${errorCode(error)})`);
+        if (errorCode(error) !== "EEXIST")
+            refusePath(folder, `cannot be created (${errorCode(error)})`, adviseOnFile(error));
     }
     const stats = lstatSync(folder);
     if (!stats.isDirectory()) refusePath(folder, "is not a folder");
@@ -129,11 +131,11 @@ function assertOwnerOnly(path: string, { uid, mode }: Stats): void {
     if ((mode & 0o077) !== 0) refusePath(path, "is accessible to other users");
 }
 
-function refusePath(path: string, problem: string): never {
+function refusePath(path: string, problem: string, remedy = "Check who created it, and remove it."): never {
     throw new SignInFailed(
         "settings",
         `${path}, where sessions are kept, ${problem}.`,
-        "Check who created it, and remove it. Or set PORTCULLIS_SESSIONS to a folder that only you can access.",
+        `${remedy} Or set PORTCULLIS_SESSIONS to a folder that only you can access.`,
         { property: path },
     );
 }

@@ -3,7 +3,7 @@
  */
 import { existsSync } from "node:fs";
 import { writeNewFile } from "../../../provider/shared/files/new-file";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError } from "../../shared/files";
 
 /** Throws `InvalidInput` for --out if the file exists. Call it before prompting the user. */
@@ -15,7 +15,7 @@ export function refuseExistingOutput(path: string | undefined): void {
 export async function writeOutputFile(path: string, text: string): Promise<void> {
     const written = await writeNewFile(path, text, 0o644).catch((error: unknown) => {
         const problem = `The file ${path} cannot be written (${errorCode(error)}).`;
-        throw invalidFlagError("--out", problem, "Choose a file in a writable folder.");
+        throw invalidFlagError("--out", problem, adviseOnFile(error));
     });
     if (!written) throw fileExistsError(path);
 }

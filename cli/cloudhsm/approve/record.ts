@@ -18,7 +18,7 @@ import { expandHome } from "../../../provider/shared/files/location";
 import { anyEncodingFormat, changeFile } from "../../../provider/shared/files/store";
 import { parseJson } from "../../../provider/shared/input/json";
 import { LIMITS } from "../../../provider/shared/input/limits";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError } from "../../shared/files";
 
 export const DEFAULT_RECORD_PATH = join(homedir(), ".portcullis", "approvals.json");
@@ -50,7 +50,7 @@ export async function readAcceptedPolicies(path: string): Promise<ReadonlyMap<st
     const text = await readFileTextAsync(expandHome(path), LIMITS.settings).catch((error: unknown) => {
         if (errorCode(error) === "ENOENT") return undefined;
         const problem = `The history file ${path} cannot be read (${errorCode(error)}); nothing was signed.`;
-        throw invalidFlagError("--record", problem, "Correct its permissions, or choose another file.");
+        throw invalidFlagError("--record", problem, adviseOnFile(error));
     });
     return new Map(Object.entries(parseRecord(path, text).policies));
 }

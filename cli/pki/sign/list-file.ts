@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { encodePem } from "../../../provider/pki/x509/pem";
 import { LIST_LABEL, type RevocationList } from "../../../provider/pki/x509/revocation-list";
 import { writeDurably } from "../../../provider/shared/files/new-file";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { invalidFlagError, readText } from "../../shared/files";
 import { LIMITS } from "../../../provider/shared/input/limits";
 
@@ -56,7 +56,7 @@ export async function replaceListFile(
         throw invalidFlagError(
             "--out",
             `The file ${path} cannot be written (${errorCode(error)}).`,
-            "Choose a file in a writable folder.",
+            adviseOnFile(error),
         );
     };
     await writeDurably(draft, content, 0o644).catch(discardDraft);

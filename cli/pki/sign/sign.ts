@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { printMachineDate } from "./clock";
 import { createCertificate, type CertificateTemplate, type Signer } from "./create-certificate";
 import { writeNewFile } from "../../../provider/shared/files/new-file";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { invalidFlagError } from "../../shared/files";
 import { printJson } from "../../shared/json";
@@ -54,7 +54,7 @@ export async function confirmAndSign(
     validate(pem);
     const written = await writeNewFile(flags.out, pem, 0o644).catch((error: unknown) => {
         const problem = `The file ${flags.out} cannot be written (${errorCode(error)}).`;
-        throw invalidFlagError("--out", problem, "Choose a file in a writable folder.");
+        throw invalidFlagError("--out", problem, adviseOnFile(error));
     });
     if (!written) throw fileExistsError(flags.out);
     const { fingerprint256: sha256 } = parseCertificate(pem).x509;

@@ -13,7 +13,7 @@ import {
     type KeyAlgorithm,
 } from "../../../provider/pki/x509/keys";
 import { writeNewFile } from "../../../provider/shared/files/new-file";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import type { Signer } from "../sign/create-certificate";
 import { readText, invalidFlagError } from "../../shared/files";
 import { openPkcs11Signer } from "./pkcs11";
@@ -87,7 +87,7 @@ export async function openOrCreateSigner(
     });
     const wasCreated = await writeNewFile(key, encryptedPem, 0o600).catch((error: unknown) => {
         const problem = `The key file ${key} cannot be written (${errorCode(error)}).`;
-        throw invalidFlagError("--key", problem, "Choose a path in a writable folder.");
+        throw invalidFlagError("--key", problem, adviseOnFile(error));
     });
     if (!wasCreated)
         throw invalidFlagError("--key", `Another command has just written ${key}.`, "Try again.");

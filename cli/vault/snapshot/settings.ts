@@ -1,7 +1,7 @@
 /** Reads the settings of the snapshot commands from flags and environment variables, and their secrets from files. */
 import { isSwitchedOff } from "../../../provider/shared/settings/switched-off";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import type { VaultTarget } from "../../../provider/vault/client/client";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";
 import { PLAIN_HTTP_VARIABLE } from "../../../provider/vault/client/plain-http";
@@ -234,9 +234,7 @@ export function readFlagFile(path: string, flag: string, limit?: Limit): string 
         throw invalidSettingError(
             flag,
             `The file ${path}, named by ${flag}, cannot be read (${errorCode(error)}).`,
-            error instanceof PortcullisError
-                ? error.remedy
-                : "Correct the path, or the permissions of the file.",
+            adviseOnFile(error),
         );
     }
 }

@@ -3,7 +3,7 @@ import { lstatSync, readdirSync } from "node:fs";
 import { extname, isAbsolute, posix, relative, sep } from "node:path";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import { errorCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import { expandHome } from "../../../provider/shared/files/location";
 import { decodeLeniently } from "../../../provider/shared/input/encoding";
 import { readFileBytes } from "../../../provider/shared/input/file-text";
@@ -122,7 +122,11 @@ function listFiles(name: string, folder: string): readonly string[] {
     try {
         return readdirSync(folder).sort();
     } catch (error) {
-        const reason = `Cannot read the folder ${folder} (${errorCode(error)}). Correct the path or, for a new Vault, create the folder.`;
+        const remedy =
+            errorCode(error) === "ENOENT"
+                ? "Correct the path or, for a new Vault, create the folder."
+                : adviseOnFile(error);
+        const reason = `Cannot read the folder ${folder} (${errorCode(error)}). ${remedy}`;
         throw invalidArgsError("ProductionVault", name, [{ property: "folder", reason }]);
     }
 }
@@ -143,6 +147,6 @@ function readPublicFile(path: string, failures: CheckFailure[]): PublicFile {
         return { path, content: isBinary ? bytes.toString("base64") : text.replaceAll("\uFEFF", "") };
     } catch (error) {
         if (error instanceof InputRefused) return refuse(`The file ${error.reason}. ${error.remedy}`);
-        return refuse(`The file cannot be read (${errorCode(error)}). Restore it, or make it readable.`);
+        return refuse(`The file cannot be read (${errorCode(error)}). ${adviseOnFile(error)}`);
     }
 }

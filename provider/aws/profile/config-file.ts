@@ -4,7 +4,6 @@ import { expandHome, readProfileFile } from "../../shared/files/location";
 import { fileNotWrittenError } from "../../shared/files/errors";
 import { findSection, readSection } from "./section";
 import { parseSettings } from "./settings";
-import { nameArgument } from "../../shared/text/naming";
 
 /** Returns the config file that AWS tools read: `AWS_CONFIG_FILE`, or else `~/.aws/config`. */
 export function findConfigFile(environment: NodeJS.ProcessEnv): string {
@@ -34,7 +33,7 @@ export async function refuseIfOverridden(profile: string, environment: NodeJS.Pr
     const path = findCredentialsFile(environment);
     throw fileNotWrittenError(
         `${path} also has a profile ${JSON.stringify(profile)}, which tools would use instead of this one`,
-        `Remove the profile from that file, or choose another ${nameArgument("profile")}.`,
+        "Remove the profile from that file, or give this one another name.",
     );
 }
 

@@ -1,6 +1,7 @@
 /** Creates the errors for failures of the CloudHSM CLI, each with a remedy. No error contains a password. */
 import { PortcullisError } from "../../shared/errors";
 import { sanitizeLine } from "../../shared/text/one-line";
+import { errorCode, adviseOnFile } from "../../shared/error-code";
 
 type Remedies = readonly (readonly [text: RegExp, remedy: string])[];
 
@@ -112,12 +113,12 @@ export function cliNotFoundError(path: string): PortcullisError {
     });
 }
 
-export function transcriptError(path: string, code: string): PortcullisError {
+export function transcriptError(path: string, error: unknown): PortcullisError {
     return new PortcullisError({
         code: "InvalidConfiguration",
         property: "transcript",
-        problem: `The transcript ${path} cannot be written (${code}). Nothing was started.`,
-        remedy: "Set the transcript to a file in a folder that you can write to, or remove the setting.",
+        problem: `The transcript ${path} cannot be written (${errorCode(error)}). Nothing was started.`,
+        remedy: `${adviseOnFile(error)} Or remove the setting.`,
     });
 }
 

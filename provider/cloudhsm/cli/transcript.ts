@@ -1,7 +1,6 @@
 /** Records the CloudHSM CLI's output in a file for bug reports, with passwords redacted. */
 import { appendFileSync } from "node:fs";
 import { redactSecrets, listSecretForms } from "../../shared/text/redaction";
-import { errorCode } from "../../shared/error-code";
 import { transcriptError } from "./errors";
 
 /**
@@ -16,7 +15,7 @@ export function openTranscript(path: string, secrets: readonly string[]): (outpu
     try {
         append(`--- ${new Date().toISOString()}\n`);
     } catch (error) {
-        throw transcriptError(path, errorCode(error));
+        throw transcriptError(path, error);
     }
     return (output) => {
         try {

@@ -4,7 +4,7 @@ import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { PortcullisError } from "../../shared/errors";
 import { writeNewFile } from "../../shared/files/new-file";
-import { errorCode } from "../../shared/error-code";
+import { adviseOnFile, errorCode } from "../../shared/error-code";
 import { MAX_PUT_ATTEMPTS, type SharedFiles } from "./shared-files";
 import { readSmallFile } from "./small-file";
 
@@ -52,7 +52,7 @@ async function withFolderErrors<T>(folder: string, work: () => Promise<T>): Prom
         throw new PortcullisError({
             code: "InvalidConfiguration",
             problem: `The exchange folder ${folder} cannot be used (${errorCode(error)}).`,
-            remedy: "Correct its permissions, or use another folder that both `pulumi up` and the approvers can access.",
+            remedy: `${adviseOnFile(error)} Both \`pulumi up\` and the approvers need access to the folder.`,
             cause: error,
         });
     }

@@ -8,7 +8,7 @@ import { expandHome } from "../../shared/files/location";
 import { checkInputs } from "../../engine/inputs";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { NOTHING_CHANGED, PartialFailure, type CreateResult, type ResourceType } from "../../engine/resource";
-import { errorCode } from "../../shared/error-code";
+import { adviseOnFile, errorCode } from "../../shared/error-code";
 import { narrowAccess, withoutAuthority, type ApiRule } from "../lockout/account-access";
 import type { Ca } from "../api/calls";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
@@ -175,7 +175,7 @@ async function parseImportId(text: string): Promise<CreateResult<CaState>> {
         });
     }
     const content = await readFileTextAsync(expandHome(path), LIMITS.pem).catch((error: unknown) => {
-        throw importError(`The file ${path} cannot be read (${errorCode(error)}).`);
+        throw importError(`The file ${path} cannot be read (${errorCode(error)}).`, adviseOnFile(error));
     });
     const caPem = pemSchema.safeParse(content);
     if (!caPem.success) throw importError(`The file ${path} contains no certificate.`);
@@ -183,8 +183,10 @@ async function parseImportId(text: string): Promise<CreateResult<CaState>> {
     return { id, state: { ...inputs, caId: id, fingerprint: NOT_READ } };
 }
 
-function importError(problem: string): PortcullisError {
-    const remedy = `After "=", give the file of that CA's certificate.`;
+function importError(
+    problem: string,
+    remedy = `After "=", give the file of that CA's certificate.`,
+): PortcullisError {
     return new PortcullisError({ code: "InvalidInput", problem, remedy });
 }
 

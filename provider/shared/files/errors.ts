@@ -1,6 +1,6 @@
 /** Creates the errors about AWS and OUTSCALE config files and their profiles. No error quotes a file's content. */
 import { PortcullisError } from "../errors";
-import { errorCode } from "../error-code";
+import { adviseOnFile, errorCode } from "../error-code";
 import { nameArgument } from "../text/naming";
 
 /** Creates an error whose message adds that nothing has been written. */
@@ -19,8 +19,8 @@ export function wrapFileError(path: string, verb: string, error: unknown): unkno
     return new PortcullisError({
         code: "InvalidConfiguration",
         property: "path",
-        problem: `The file ${path} cannot be ${verb} (${errorCode(error)}).`,
-        remedy: `Correct its permissions and those of its directory, or choose another ${nameArgument("path")}.`,
+        problem: `${verb === "made" ? "The folder" : "The file"} ${path} cannot be ${verb} (${errorCode(error)}).`,
+        remedy: adviseOnFile(error),
     });
 }
 
@@ -30,7 +30,7 @@ export function profileExistsError({ path }: { readonly path: string }, profile:
         code: "AmbiguousMatch",
         property: "profile",
         problem: `${path} already has a profile ${JSON.stringify(profile)} that this resource did not write; nothing has been written.`,
-        remedy: `Choose another ${nameArgument("profile")}, or set ${nameArgument("adopt")} to take it over until this resource is destroyed.`,
+        remedy: `Give your profile another name, or set ${nameArgument("adopt")} to take it over until this resource is destroyed.`,
     });
 }
 

@@ -8,7 +8,6 @@ import { notUtf8Error } from "../input/encoding";
 import { LIMITS, type Limit } from "../input/limits";
 import { errorCode } from "../error-code";
 import { wrapFileError, fileNotWrittenError } from "./errors";
-import { nameArgument } from "../text/naming";
 
 export interface FileLocation {
     /** The configured path, with `~` expanded. */
@@ -34,16 +33,13 @@ export async function locateFile(configuredPath: string): Promise<FileLocation> 
         const realPath = await realpath(path);
         const stats = await stat(realPath);
         if (!stats.isFile()) {
-            throw fileNotWrittenError(
-                `${path} is not a file`,
-                `Give the path of a file in ${nameArgument("path")}.`,
-            );
+            throw fileNotWrittenError(`${path} is not a file`, "Move it away, or use another path.");
         }
         const user = process.geteuid?.();
         if (user !== undefined && stats.uid !== user) {
             throw fileNotWrittenError(
                 `The file ${realPath} belongs to another user (uid ${stats.uid})`,
-                `Run as that user, or choose another ${nameArgument("path")}.`,
+                "Run as that user, or use another file.",
             );
         }
         return { path, realPath, exists: true, isSymlink: (await lstat(path)).isSymbolicLink() };

@@ -18,7 +18,6 @@ import { acquireLock, type Clock, type Lock } from "./lock";
 import { decodeProfiles, locateFile, readBytesIfExists, type FileLocation } from "./location";
 import { writeDurably } from "./new-file";
 import { wrapFileError, fileNotWrittenError } from "./errors";
-import { nameArgument } from "../text/naming";
 
 /** A separate file that belongs to a profile in the config file, such as the profile's certificate. */
 export interface CompanionFile {
@@ -165,7 +164,7 @@ async function assertCanOverwrite(companion: Companion): Promise<void> {
     if (stats === undefined || (await readCompanion(companion)) !== undefined) return;
     throw fileNotWrittenError(
         `${companion.path}, which this profile needs, already exists and was created by something else`,
-        `Move it away, or choose another ${nameArgument("profile")} or ${nameArgument("path")}.`,
+        "Move it away, or give the profile another name.",
     );
 }
 

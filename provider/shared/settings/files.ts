@@ -1,7 +1,7 @@
 /** Reads the files that settings point to, with errors that name the setting. */
 import { isAbsolute, join } from "node:path";
 import { InputRefused, type Limit } from "../input/limits";
-import { getSystemCode } from "../error-code";
+import { adviseOnFile, getSystemCode } from "../error-code";
 import { rejectSetting } from "./reject";
 import type { FileSources, NamedSetting } from "./sources";
 
@@ -12,10 +12,7 @@ export function readSettingFile(setting: NamedSetting, sources: FileSources, lim
         return sources.readFile(path, limit);
     } catch (error) {
         const reason = isMissing(error) ? "does not exist" : describeFailure(error);
-        const remedy =
-            error instanceof InputRefused
-                ? error.remedy
-                : `Correct ${setting.name}, or make the file readable.`;
+        const remedy = isMissing(error) ? `Correct ${setting.name}.` : adviseOnFile(error);
         return rejectSetting(setting.name, `The file ${path}, set in ${setting.name}, ${reason}.`, remedy);
     }
 }
@@ -26,8 +23,7 @@ export function readOptionalFile(path: string, sources: FileSources, limit?: Lim
         return sources.readFile(path, limit);
     } catch (error) {
         if (isMissing(error)) return undefined;
-        const remedy = error instanceof InputRefused ? error.remedy : "Make it readable, or remove it.";
-        return rejectSetting(path, `The file ${path} ${describeFailure(error)}.`, remedy);
+        return rejectSetting(path, `The file ${path} ${describeFailure(error)}.`, adviseOnFile(error));
     }
 }
 

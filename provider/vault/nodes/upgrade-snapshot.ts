@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { z } from "zod";
 import type { Context } from "../../engine/resource";
-import { getSystemCode } from "../../shared/error-code";
+import { adviseOnFile, getSystemCode } from "../../shared/error-code";
 import { PortcullisError } from "../../shared/errors";
 import { expandHome } from "../../shared/files/location";
 import { nameArgument } from "../../shared/text/naming";
@@ -114,7 +114,7 @@ function explainFailure(error: unknown, { cluster }: Cluster, { folder }: Snapsh
             : {
                   code: "InvalidConfiguration" as const,
                   problem: `The folder ${folder} cannot be written (${systemCode}).`,
-                  remedy: `Make it writable, with room for the snapshot, or set ${nameArgument("upgrades.snapshotFolder")} to another.`,
+                  remedy: `${adviseOnFile(error)} Or set ${nameArgument("upgrades.snapshotFolder")} to another folder.`,
               };
     return new PortcullisError({
         code,

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { readFileText } from "../../../../provider/shared/input/file-text";
 import { InputRefused } from "../../../../provider/shared/input/limits";
 import { tryParseJson } from "../../../../provider/shared/json";
-import { errorCode } from "../../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../../provider/shared/error-code";
 import { SignInFailed } from "../failure";
 
 const clientSchema = z.object({ client_id: z.string().optional(), client_secret: z.string().min(1) });
@@ -47,7 +47,7 @@ function readSecretFile(path: string): string {
     } catch (error) {
         if (error instanceof InputRefused) throw usageError(error.problem, FILE_REMEDY);
         const problem = `The file in --client-secret-file cannot be read (${errorCode(error)}).`;
-        throw usageError(problem, FILE_REMEDY);
+        throw usageError(problem, adviseOnFile(error));
     }
 }
 

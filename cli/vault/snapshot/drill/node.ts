@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorCode } from "../../../../provider/shared/error-code";
+import { adviseOnFile, errorCode } from "../../../../provider/shared/error-code";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
 import { VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
@@ -101,7 +101,7 @@ async function createWorkFolder(parent: string): Promise<string> {
         throw invalidSettingError(
             "--work-dir",
             `Cannot create a folder for the drill's server in ${parent} (${errorCode(error)}).`,
-            "Use a folder that this user can write to, with room for several times the size of the data.",
+            `${adviseOnFile(error)} The folder needs room for several times the size of the data.`,
         );
     }
 }

@@ -48,7 +48,9 @@ export async function preparePlugin(plugin: SealPlugin, folder: string): Promise
         throw invalidSettingError(
             "--seal-plugin",
             `The seal's plugin ${source} cannot be read and run (${errorCode(error)}).`,
-            "Set --seal-plugin to the plugin's binary.",
+            errorCode(error) === "EACCES"
+                ? "Make it readable and executable."
+                : "Set --seal-plugin to the plugin's binary.",
         );
     }
     const sha256 = hash.digest("hex");

@@ -1,7 +1,7 @@
 /** Restores a Vault snapshot from a local file, after comparing its cluster and seal key with those of the server. */
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { getSystemCode } from "../../../../provider/shared/error-code";
+import { adviseOnFile, getSystemCode } from "../../../../provider/shared/error-code";
 import { closeAfter } from "../../../../provider/vault/client/calls";
 import { VaultRefusal } from "../../../../provider/vault/client/errors";
 import { connectToActiveNode, type ActiveNode } from "../../../../provider/vault/snapshot/active-node";
@@ -60,7 +60,7 @@ async function* streamFile(path: string): AsyncGenerator<Uint8Array> {
         throw invalidSettingError(
             "--file",
             `The file ${path}, named by --file, cannot be read (${code}).`,
-            "Correct the path, or the permissions of the file.",
+            adviseOnFile(error),
         );
     }
 }

@@ -238,7 +238,7 @@ test("`forget` fails if it cannot list or remove the sessions", async () => {
     await expect(forget()).rejects.toThrow("Nothing was removed");
     setVariable("PORTCULLIS_SESSIONS", folder);
     mkdirSync(join(folder, `${"0".repeat(32)}.json`));
-    await expect(forget()).rejects.toThrow("Correct the folder's permissions");
+    await expect(forget()).rejects.toThrow("Remove that folder yourself. Then run this again.");
 });
 
 test.each(["password", "notice"] as const)("a background job gets no made-up %s", async (kind) => {

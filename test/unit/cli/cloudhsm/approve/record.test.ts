@@ -85,6 +85,6 @@ test("keeps the policy of each cluster, and none that another command has replac
 
 test("says where the record cannot be read", async () => {
     await expect(readAcceptedPolicies(folder)).rejects.toThrow(
-        `The history file ${folder} cannot be read (it is a folder); nothing was signed. Correct its permissions, or choose another file.`,
+        `The history file ${folder} cannot be read (it is a folder); nothing was signed. Give the path of a file.`,
     );
 });

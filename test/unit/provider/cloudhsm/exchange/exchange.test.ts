@@ -143,7 +143,7 @@ test("says what to do where the folder is none", async () => {
     writeFileSync(join(folder, "..", "file"), "");
     const rendezvous = openExchange(join(folder, "..", "file"));
     await expect(rendezvous.tokens()).rejects.toThrow(
-        /exchange folder .* cannot be used \(ENOTDIR\)\. Correct its permissions/,
+        /exchange folder .* cannot be used \(ENOTDIR\)\. Correct the path, which has a file/,
     );
 });
 

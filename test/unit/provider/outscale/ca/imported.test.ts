@@ -56,11 +56,8 @@ describe("an authority", () => {
     test.each([
         ["ca-1", "Add the certificate's file to the id: ca-1=ca.pem."],
         ["ca-1=", "Add the certificate's file to the id: ca-1=ca.pem."],
-        [
-            "ca-1=FOLDER/none.pem",
-            'The file FOLDER/none.pem cannot be read (ENOENT). After "=", give the file',
-        ],
-        ["ca-1=FOLDER", 'The file FOLDER cannot be read (it is a folder). After "=", give the file'],
+        ["ca-1=FOLDER/none.pem", "The file FOLDER/none.pem cannot be read (ENOENT). Correct the path"],
+        ["ca-1=FOLDER", "The file FOLDER cannot be read (it is a folder). Give the path of a file"],
         ["ca-1=FOLDER/no.pem", 'The file FOLDER/no.pem contains no certificate. After "=", give the file'],
     ])("is refused by %s", async (id, message) => {
         const inFolder = (text: string): string => text.replace("FOLDER", folder);

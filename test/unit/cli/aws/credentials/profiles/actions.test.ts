@@ -55,6 +55,13 @@ const setUp = (...words: string[]) => runWithProvider("setup", ...words);
 const readConfig = () => readFileSync(config, "utf8");
 
 describe("setup", () => {
+    test("names no argument of CliProfile if the file cannot be used", async () => {
+        mkdirSync(config);
+        await expect(setUp("--role", ROLE)).rejects.toThrow(
+            `${config} is not a file; nothing has been written. Move it away, or use another path.`,
+        );
+    });
+
     test("can be repeated, and keeps every other byte", async () => {
         const own = "; mine\r\n[profile other]\r\nregion=us-east-2  \r\n";
         writeFileSync(config, own);
