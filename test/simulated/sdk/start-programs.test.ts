@@ -11,6 +11,7 @@ import * as cloudhsm from "../../../sdk/cloudhsm";
 import * as kubernetes from "../../../sdk/kubernetes";
 import { deploy, preview, type Program } from "../../../sdk/testing";
 import * as vault from "../../../sdk/vault";
+import { metadataOf } from "../../support/aws/sign-in/saml-metadata";
 import { listBlocks, MANUAL, runSource } from "../../support/shared/pages";
 import { createExampleFiles, EXAMPLE_CONFIG } from "../../support/shared/releases/vault-example";
 import { CONFIG, loadExample, RUNNER } from "../components/outscale/account-mfa/production-fixture";
@@ -38,10 +39,13 @@ afterAll(() => {
 });
 
 function load(source: string, more: object = {}): Program {
-    // Each file that a page's program reads holds a certificate or a public key.
+    // Each file that a page's program reads holds SAML metadata, a certificate or a public key.
+    const certificatePem = files["root-ca.pem"] ?? "";
+    const readFile = (path: string) =>
+        path.endsWith(".xml") ? metadataOf([{ certificatePem }]) : certificatePem;
     const exported = { ...pulumi, ...root, ...aws, ...kubernetes, ...vault, ...more };
     return () => {
-        runSource(source, { ...exported, readFileSync: () => files["root-ca.pem"] });
+        runSource(source, { ...exported, readFileSync: readFile });
     };
 }
 
