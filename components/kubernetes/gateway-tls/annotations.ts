@@ -12,7 +12,7 @@ const ISSUER_KEYS = ["issuer", "cluster-issuer", "issuer-kind", "issuer-group"];
 const IGNORE_KEY = "ignore-tls-listeners";
 
 export function locateTakeoverSteps(): string {
-    return `"Certificates from annotations" in ${locatePage("docs/operate/gateway.md")}`;
+    return `"Certificates from annotations" in ${locatePage("docs/reference/gateway-tls.md")}`;
 }
 
 /** Returns the issuer from which cert-manager gets a listener's certificate because of the annotations, if any. */

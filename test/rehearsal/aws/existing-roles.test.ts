@@ -1,4 +1,4 @@
-/** Follows "I have these already" in docs/start/aws.md for the trust policies that first-page.test.ts leaves out. */
+/** Follows docs/reference/topics/aws-adoption.md for the trust policies that first-page.test.ts leaves out. */
 import assert from "node:assert/strict";
 import { Policy } from "@pulumi/aws/iam/policy";
 import { RolePolicy } from "@pulumi/aws/iam/rolePolicy";
@@ -26,12 +26,12 @@ import {
     toPolicy,
 } from "../../support/aws/existing-account/iam";
 import { toMeaning } from "../../support/aws/existing-account/meaning";
-import { readArgs, withRole, type Step } from "../../support/aws/existing-account/page";
+import { readArgs, readBlock, withRole, type Step } from "../../support/aws/existing-account/page";
 import * as policies from "../../support/aws/existing-account/policies";
 import { callIam } from "../../support/aws/lives/account";
 import { openExample, ROOT } from "../../support/shared/languages/project";
 import { foundOrSkip } from "../../support/shared/skip";
-import { assertSays, assertShown } from "../../support/shared/pages";
+import { assertSays } from "../../support/shared/pages";
 
 const ADOPTIONS = [
     ["an immutable subject", policies.IMMUTABLE_SUBJECT, "this stack", "adoptArn"],
@@ -179,9 +179,9 @@ describe("a role that exists already", function () {
             return project.run("pulumi", "up", "--yes");
         };
         try {
-            assertShown(await up("adopt"), "aws", "2. Adopt the role");
+            assertSays(await up("adopt"), readBlock("adopt", "text"));
             assert.deepEqual(await readIam(aws), original);
-            assertShown(await up("adopt", "finish").then(() => "passed", String), "aws", "3. Remove `adopt`");
+            assertSays(await up("adopt", "finish").then(() => "passed", String), readBlock("finish", "text"));
             assert.deepEqual(await readIam(aws), original);
             assert.doesNotMatch(await up("adopt", "finish", "declare"), /warning: (?!using pulumi-)/);
             assert.deepEqual(toMeaning(await readIam(aws)), toMeaning(original));

@@ -120,7 +120,9 @@ describe("the pages' commands", function () {
             await withCli(shellBlocks("docs/start/outscale.md", "3. Hand them out").join(""));
             assert.equal(readFileSync(join(project, "pipeline.pem"), "utf8"), "the certificate\nthe key\n");
             assert.equal(statSync(join(project, "pipeline.pem")).mode & 0o777, 0o600);
-            await withCli(shellBlocks("docs/operate/outscale.md", "A certificate for the browser").join(""));
+            await withCli(
+                shellBlocks("docs/operate/outscale.md", "Use a certificate in the browser").join(""),
+            );
             assert.equal(readFileSync(join(project, "operator.p12"), "utf8"), "PKCS#12");
         });
 

@@ -126,7 +126,7 @@ export class AccountStack {
         assertFinding(await runChecks(resources, this.aws.environment), "github drift", "ok");
     }
 
-    /** Follows "Remove" in docs/operate/aws.md. */
+    /** Follows "Remove the roles" in docs/operate/aws.md. */
     async destroy(args: FederatedCredentialsArgs): Promise<void> {
         await this.run("up", { ...args, deletionProtection: false });
         await withEnvironment(this.isolation, () => this.engine.destroy());

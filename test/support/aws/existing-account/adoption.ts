@@ -1,4 +1,4 @@
-/** Follows "I have these already" of the first AWS page for one trust policy, and asks IAM after every step. */
+/** Follows docs/reference/topics/aws-adoption.md for one trust policy, and asks IAM after every step. */
 import assert from "node:assert/strict";
 import { OpenIdConnectProvider } from "@pulumi/aws/iam/openIdConnectProvider";
 import { Role } from "@pulumi/aws/iam/role";
@@ -19,7 +19,7 @@ import {
 import { toMeaning } from "./meaning";
 import { readArgs, readBlock, withRole, type PageArgs, type Step } from "./page";
 import { ONE_WORKFLOW, type ExistingTrust } from "./policies";
-import { assertSays, assertShown } from "../../shared/pages";
+import { assertSays } from "../../shared/pages";
 
 export interface Adoption {
     readonly trust: ExistingTrust;
@@ -54,7 +54,7 @@ export async function followAdoption(
     if (isPagesRole)
         assertSays(await stack.runShell(readBlock("adopt", "sh")), "job_workflow_ref", POWER_USER);
     const adopted = await stack.up(adopting);
-    if (isPagesRole) assertShown(adopted.text, "aws", "2. Adopt the role");
+    if (isPagesRole) assertSays(adopted.text, readBlock("adopt", "text"));
     assert.doesNotMatch(adopted.text, /(gains|loses|reduces) access/);
     assert.deepEqual(await readIam(aws), original);
     await stack.assertNoDrift();
@@ -62,7 +62,7 @@ export async function followAdoption(
     let final = write(attempt, "adopt", "finish");
     const refusal = await stack.expectRefusal(final);
     assertSays(refusal.slice(refusal.indexOf("would remove")), ...trust.named);
-    if (isPagesRole) assertShown(refusal, "aws", "3. Remove `adopt`");
+    if (isPagesRole) assertSays(refusal, readBlock("finish", "text"));
 
     if ("lost" in outcome) {
         await stack.up(confirm(final, refusal));

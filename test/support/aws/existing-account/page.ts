@@ -1,9 +1,10 @@
-/** Reads the program, the edits and the commands of the first AWS page. */
+/** Reads the program, the edits and the commands of the first AWS page, and of the page on adoption. */
 import assert from "node:assert/strict";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs } from "../../../../sdk/aws";
 import { applyDiff, listBlocks, runSource } from "../../shared/pages";
 
 const PAGE = "docs/start/aws.md";
+const ADOPTION_PAGE = "docs/reference/topics/aws-adoption.md";
 
 export const STEPS = {
     create: "Give GitHub Actions a role",
@@ -20,11 +21,12 @@ export type PageArgs = FederatedCredentialsArgs & { oidc: OidcTrustArgs };
 
 /** Returns the last block of this language in a step. */
 export function readBlock(step: Step, language: string): string {
-    const block = listBlocks(PAGE)
+    const page = step === "create" || step === "typo" ? PAGE : ADOPTION_PAGE;
+    const block = listBlocks(page)
         .filter((each) => each.heading === STEPS[step] && each.language === language)
         .at(-1)
         ?.code.trimEnd();
-    return block ?? assert.fail(`"${STEPS[step]}" in ${PAGE} has no ${language} block.`);
+    return block ?? assert.fail(`"${STEPS[step]}" in ${page} has no ${language} block.`);
 }
 
 /** Runs the page's program after the edits of these steps. */

@@ -272,7 +272,7 @@ describe("refused, with what to do", () => {
         [
             "an annotation with a setting",
             { annotations: { "cert-manager.io/duration": "24h" } },
-            'annotations["cert-manager.io/duration"]: cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to `certificates`: see "Certificates from annotations" in node_modules/pulumi-portcullis/docs/operate/gateway.md.',
+            'annotations["cert-manager.io/duration"]: cert-manager ignores this annotation, because GatewayTls declares the certificates. Move the setting to `certificates`: see "Certificates from annotations" in node_modules/pulumi-portcullis/docs/reference/gateway-tls.md.',
         ],
         [
             "listeners ignored",
