@@ -1,4 +1,4 @@
-/** Shares one input stream among many remote machines (workers), which start and read at different times. */
+/** Shares one input stream among workers, which read at different times. Reading it first would hang on a silent pipe. */
 import { errorCode } from "../../../provider/shared/error-code";
 import { createSpool } from "./spool";
 

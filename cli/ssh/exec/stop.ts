@@ -1,4 +1,4 @@
-/** Stops a command and all its processes on a remote machine (a worker), or explains why it may still be running. */
+/** Stops a command's processes on a worker, or says why not. Wrapping the command would change SSH_ORIGINAL_COMMAND. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerFacts } from "../../../workloads/ssh/login/ssh2-internals";
 import type { RunningCommand, Session } from "../../../workloads/ssh/login/login-session";

@@ -1,4 +1,4 @@
-/** Renders cert-manager's Helm chart into separate manifests for Argo CD or Flux. */
+/** Renders cert-manager's chart for Argo CD or Flux. A Helm release would be installed even by a provider that renders. */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
@@ -49,7 +49,7 @@ export async function renderChart(
     });
     const options = { parent, version: kubernetes("utilities").getVersion() };
     const objects = await guard(async () => {
-        // helm.v3.Chart would name the release after the Pulumi resource, so call its underlying function.
+        // helm.v4.Chart takes no Kubernetes version, and v3 names the release after the resource, so call v3's function.
         const response: unknown = await pulumi.runtime.invoke(
             "kubernetes:helm:template",
             { jsonOpts },

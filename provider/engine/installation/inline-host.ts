@@ -1,4 +1,4 @@
-/** Lets Pulumi start its dynamic provider for an inline program, whose project is a temporary folder (docs/adr/0053). */
+/** Lets Pulumi start its dynamic provider for an inline program, whose project is a temporary folder (docs/adr/0021). */
 import { delimiter, join } from "node:path";
 
 /** The build writes this folder. It has one module, which loads its namesake: `@pulumi/pulumi/cmd/dynamic-provider`. */

@@ -1,4 +1,4 @@
-/** Decides which installed copy of this package serves a program's resources, and how it is found (docs/adr/0053). */
+/** Decides which installed copy of this package serves a program's resources, and how it is found (docs/adr/0021). */
 import { createRequire } from "node:module";
 import { dirname, join, relative, sep } from "node:path";
 import { PortcullisError } from "../../shared/errors";

@@ -1,4 +1,4 @@
-/** Writes the code with which Pulumi's process for dynamic providers loads this package (docs/adr/0053). */
+/** Writes the code with which Pulumi's process for dynamic providers loads this package (docs/adr/0021). */
 
 /** The module that users' state refers to. Never rename it: every installed version must export it. */
 export const RUNTIME = "pulumi-portcullis/runtime";

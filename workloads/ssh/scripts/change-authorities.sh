@@ -2,7 +2,7 @@
 # $marker, $release and $edit, the text of edit-file.sh, besides.
 #
 # sshd reads the file of authorities at each login. Where it has none yet, it is told of one, once, by a file of settings of
-# its own: connections stay as they are then, and new ones wait for some milliseconds.
+# its own, as configuration management would undo an edit of sshd_config. Connections stay, and new ones wait a moment.
 
 # Several components share the file and the setting, so they take turns. Only root can open, and so lock, a host key.
 for key in $(setting hostkey); do

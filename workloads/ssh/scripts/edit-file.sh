@@ -4,8 +4,8 @@
 #
 # The managed lines come first and the file's own bytes follow, untouched: whatever its last line ends with.
 #
-# Many machines may share the file, and no lock is sure to reach them all. So each run writes a draft of its own, and
-# starts again if another run was faster.
+# Many machines may share the file, and on NFS no lock is sure to reach them all. So each run writes a draft of its own, and
+# starts again if another was faster. NFS has no atomic exchange, so an owner's edit just before the rename can be undone.
 
 file=$1 marker=$2 options=$3 release=$6 uid=$7
 
