@@ -1,4 +1,4 @@
-/** Shares one input stream among workers, which read at different times. Reading it first would hang on a silent pipe. */
+/** Shares one input stream among workers that read at different times. Reading it first would hang on a quiet pipe. */
 import { errorCode } from "../../../provider/shared/error-code";
 import { createSpool } from "./spool";
 

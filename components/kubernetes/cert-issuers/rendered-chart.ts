@@ -1,4 +1,4 @@
-/** Renders cert-manager's chart for Argo CD or Flux. A Helm release would be installed even by a provider that renders. */
+/** Renders cert-manager's chart for Argo CD or Flux. Even a provider that renders would install a Helm release. */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
@@ -49,7 +49,7 @@ export async function renderChart(
     });
     const options = { parent, version: kubernetes("utilities").getVersion() };
     const objects = await guard(async () => {
-        // helm.v4.Chart takes no Kubernetes version, and v3 names the release after the resource, so call v3's function.
+        // helm.v4.Chart takes no Kubernetes version, and v3 names the release after the resource. Call its function.
         const response: unknown = await pulumi.runtime.invoke(
             "kubernetes:helm:template",
             { jsonOpts },
@@ -95,7 +95,7 @@ function chooseAnnotations(object: ChartObject): Readonly<Record<string, string>
     // Pruning a CRD would delete every certificate; pruning the namespace would delete the issuers' secrets.
     const holdsData = ["CustomResourceDefinition", "Namespace"].includes(object.kind);
     return {
-        // Makes Argo CD wait for cert-manager's webhook before it applies issuers and certificates (wave 0).
+        // Argo CD then waits for cert-manager's webhook. Issuers stay in wave 0, with the Secrets that they may need.
         "argocd.argoproj.io/sync-wave": "-1",
         ...(holdsData && {
             "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",

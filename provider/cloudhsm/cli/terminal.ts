@@ -1,4 +1,4 @@
-/** Runs the CloudHSM CLI, which reads no password from a pipe, on a terminal of `script`, which needs no native add-on. */
+/** Runs the CloudHSM CLI on a terminal, because it reads no password from a pipe. `script` spares a native add-on. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { shellQuote } from "../../shared/text/shell-quote";

@@ -1,4 +1,4 @@
-/** Locks with a file that names its holder, since Alpine or NFS may lack `flock`. A dead holder's lock is taken over. */
+/** Locks with a file that names its holder, as Alpine or NFS may lack `flock`. A dead holder's lock is taken over. */
 import { createHash, randomBytes } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import { link, rm, stat, writeFile } from "node:fs/promises";
