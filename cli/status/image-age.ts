@@ -11,7 +11,7 @@ export const IMAGE_TOPIC = "image";
 
 const MAX_AGE_DAYS = 90;
 const DAY_MS = 86_400_000;
-const MANUAL = `See "Patches" in ${locatePage("docs/operate/vault.md")}.`;
+const MANUAL = `See "Patch the nodes" in ${locatePage("docs/operate/vault.md")}.`;
 const RECORD_STEP = "Run `pulumi up`, which records the image's date.";
 
 function formatChoiceStep(source: ImageAge["source"]): string {

@@ -39,7 +39,7 @@ async function refuseDroppedBucket(deployed: DeployedContext, args: ParsedBackup
     const children = await deployed.readChildren();
     const bucket = children.find(({ suffix }) => suffix === "bucket" || suffix === "copy-bucket");
     if (bucket === undefined) return;
-    const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for ${spellArgument("existingBucket")}. See "Move from AWS" in ${locatePage("docs/operate/snapshots.md")}.`;
+    const reason = `This backup keeps its snapshots in the bucket ${String(bucket.outputs.bucket)} on AWS. The update would remove that bucket, its key and the roles that read it. Leave this backup as it was, and declare a second VaultBackup with another name for ${spellArgument("existingBucket")}. See "Move from AWS" in ${locatePage("docs/reference/vault-backup.md")}.`;
     await refuseArgument(deployed, "existingBucket", reason);
 }
 

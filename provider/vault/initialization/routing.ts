@@ -26,7 +26,7 @@ export async function waitForSealStatus(
     } catch (error) {
         if (!(error instanceof VaultUnreachable) || isPermanentFailure(error.reason)) throw error;
         log?.(
-            `No answer from ${address} yet. New nodes and their load balancer take a few minutes: waiting for up to ${FIRST_RESPONSE_TIMEOUT_MS / 60_000} minutes. If you need a tunnel, open it now. If no node answers by then, see "If a node does not start" in ${locatePage("docs/operate/vault.md")}.`,
+            `No answer from ${address} yet. New nodes and their load balancer take a few minutes: waiting for up to ${FIRST_RESPONSE_TIMEOUT_MS / 60_000} minutes. If you need a tunnel, open it now. If no node answers by then, see "If a node does not start" in ${locatePage("docs/reference/topics/vault-troubleshooting.md")}.`,
         );
         return readSealStatus(server.withRetryWindow(FIRST_RESPONSE_TIMEOUT_MS));
     }

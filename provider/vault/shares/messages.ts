@@ -7,7 +7,7 @@ import { nameArgument, nameOutput, quoteArgument } from "../../shared/text/namin
 import type { ShareSet } from "./model";
 import { buildRequest, getLiveShares, hasDelivery, isSameDelivery, type ShareInputs } from "./share-sets";
 
-const SEE_GUIDE = `See "Replacing the recovery shares" in ${locatePage("docs/operate/vault.md")}.`;
+const SEE_GUIDE = `See ${locatePage("docs/reference/topics/recovery-shares.md")}.`;
 const COMMANDS = { openbao: "bao operator rotate-keys", vault: "vault operator rekey" };
 
 export function describeUnknownShares(): string {

@@ -221,7 +221,10 @@ describe("what outlives a stack, on the real AWS provider", function () {
     });
 
     it("is left by a protected stack that is retired with the manual's edit of its state", async () => {
-        const [commands = ""] = shellBlocks("docs/emergency/lost.md", "Retire the first stack");
+        const [commands = ""] = shellBlocks(
+            "docs/reference/topics/retire-vault.md",
+            "Retire the first stack",
+        );
         await second.command(["stack", "export", "--file", join(directory, "first-stack.json")]);
         await run(commands.replaceAll(/^pulumi .*$/gm, ""));
         await second.command(["stack", "import", "--file", join(directory, "retiring.json")]);
@@ -236,10 +239,13 @@ describe("what outlives a stack, on the real AWS provider", function () {
 
     it("gets a further replica, and is deleted by hand, as the manual says", async () => {
         assert.match(
-            await run(shellBlocks("docs/emergency/lost.md", "Add another replica").join("")),
+            await run(shellBlocks("docs/reference/topics/retire-vault.md", "Add another replica").join("")),
             /kms:eu-north-1:/,
         );
-        const [empty = "", remove = ""] = shellBlocks("docs/operate/vault.md", "Delete what stays");
+        const [empty = "", remove = ""] = shellBlocks(
+            "docs/reference/topics/retire-vault.md",
+            "Delete what stays",
+        );
         // moto schedules a deletion only by the key's id.
         const settings = `BUCKET=${COPY} KEY_ARN=\${COPY_KEY_ARN##*/} AWS_DEFAULT_REGION=${SECOND_REGION} AWS_REGION=${SECOND_REGION}\n`;
         assert.match(await run(settings + empty), /one\.snap/);

@@ -9,7 +9,7 @@ import type { PgpHolders } from "../pki/pgp-holders";
 import { shellBlocks } from "../shared/pages";
 import type { State } from "./initialization-context";
 
-export const SHARES_PAGE = "docs/operate/vault.md";
+export const SHARES_PAGE = "docs/reference/topics/recovery-shares.md";
 const HEADINGS = { consent: "2. Today's holders consent", verification: "4. The new holders verify" };
 
 export interface HoldersMachine {

@@ -228,7 +228,7 @@ export class VaultPlatform {
 
     /** Runs the manual's commands that renew the administrator's certificate, with this stack for `pulumi up`. */
     async renewAdministrator(): Promise<void> {
-        const [block = ""] = shellBlocks("docs/operate/vault.md", "An administrator's certificate");
+        const [block = ""] = shellBlocks("docs/operate/vault.md", "Renew an administrator's certificate");
         for (const commands of block.split(/^pulumi up.*$/m).slice(0, -1)) {
             execFileSync("sh", ["-ec", commands], { cwd: this.folder, stdio: "pipe" });
             if (existsSync(join(this.folder, "administrator-next.pem"))) {

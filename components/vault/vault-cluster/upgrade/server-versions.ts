@@ -111,7 +111,7 @@ export function listVersionWarnings(product: Product, binary: NodeSettings["bina
         ];
     if (product === "openbao" && !isOlderThan(LAST_LINE_WITH_SEAL, parseReleaseLine(version))) {
         return [
-            `OpenBao ${version} is no longer maintained: security fixes go only into the newest release (${SUPPORT_POLICIES.openbao.source}). Move to 2.7, as "From OpenBao 2.6 to 2.7" in ${locatePage("docs/operate/vault.md")} describes.`,
+            `OpenBao ${version} is no longer maintained: security fixes go only into the newest release (${SUPPORT_POLICIES.openbao.source}). Move to 2.7, as "From OpenBao 2.6 to 2.7" in ${locatePage("docs/reference/vault-cluster.md")} describes.`,
         ];
     }
     return [];

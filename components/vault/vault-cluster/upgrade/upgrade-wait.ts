@@ -57,7 +57,7 @@ function upgradeStalledError(
     return new PortcullisError({
         code: "ServiceError",
         property: "upgrades",
-        problem: `The upgrade of ${clusterName} did not finish: ${stall}. ${causes} Still to be replaced: ${outdated.join(", ")}. The Auto Scaling group now uses the new launch template, so if another node fails, its replacement may fail too. See "If an upgrade does not finish" in ${locatePage("docs/operate/vault.md")}.`,
+        problem: `The upgrade of ${clusterName} did not finish: ${stall}. ${causes} Still to be replaced: ${outdated.join(", ")}. The Auto Scaling group now uses the new launch template, so if another node fails, its replacement may fail too. See "If an upgrade does not finish" in ${locatePage("docs/reference/topics/vault-troubleshooting.md")}.`,
         remedy: [
             "  Find the cause:",
             `    aws autoscaling describe-instance-refreshes ${groupFlags}`,

@@ -246,7 +246,7 @@ async function followAndConfirm(platform: Platform, commands: string, refusal: R
     assert.notEqual(code, 0, stdout);
     assert.match(stdout, refusal);
     await workstation.run(
-        `TOKEN=${readOutageTokens(stdout).join(",")}\n${block("operate/pki", "What a preview refuses")}`,
+        `TOKEN=${readOutageTokens(stdout).join(",")}\n${block("operate/pki", "Confirm a refused change")}`,
     );
 }
 

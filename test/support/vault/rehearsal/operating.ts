@@ -95,10 +95,10 @@ export async function interruptLeader(platform: Platform): Promise<readonly stri
 /** The third holder is replaced. The other two consent and verify through the balancer, without an account. */
 export async function replaceHolder(platform: Platform): Promise<void> {
     const { workstation, holders } = platform;
-    const follow = (heading: string) => workstation.run(block("operate/vault", heading));
+    const follow = (heading: string) => workstation.run(block("reference/topics/recovery-shares", heading));
     const followAsHolders = async (heading: string): Promise<void> => {
         const settings = `unset VAULT_CLIENT_CERT VAULT_CLIENT_KEY; VAULT_ADDR=https://${SERVER_NAME}:${API_PORT} VAULT_CACERT=root-ca.pem GNUPGHOME=${holders.home ?? ""}`;
-        const commands = shellBlocks("docs/operate/vault.md", heading).join("");
+        const commands = shellBlocks("docs/reference/topics/recovery-shares.md", heading).join("");
         await workstation.run(`(${settings}\nfor N in 0 1; do\n${commands}done)`);
     };
     const {

@@ -99,7 +99,8 @@ export async function takeOverSecondRegion(second: Platform): Promise<void> {
 /** Follows "Retire the first stack", and then uses all that the second stack needs of it. */
 export async function retireFirstStack(second: Platform): Promise<void> {
     const { workstation, cloud } = second;
-    const retire = (index: number): string => block("emergency/lost", "Retire the first stack", index);
+    const retire = (index: number): string =>
+        block("reference/topics/retire-vault", "Retire the first stack", index);
     cloud.switchOn(REGION);
     const publishedList = await fetchList(second);
     const firstCall = cloud.mock.calls.length;

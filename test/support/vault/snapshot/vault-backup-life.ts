@@ -10,7 +10,7 @@ import { backupDefinitions } from "../../kubernetes/crds";
 import { openKubernetes } from "../../kubernetes/kubernetes";
 import { changesOf } from "../../shared/deployment";
 import { APP_ROLE, DRILL, POD } from "./backup-arguments";
-import { readExample } from "./backup-pages";
+import { readAppRoleExample, readExample } from "./backup-pages";
 import { tlsFiles } from "../cluster/cluster-arguments";
 import { callIam, listElements } from "../../aws/lives/account";
 import type { Life } from "../../aws/lives/life";
@@ -129,7 +129,7 @@ export const VAULT_BACKUP: Life<Facts> = {
                 const shown = {
                     ...readExample("docs/start/snapshot-jobs.md", authorities),
                     bucketName: BUCKET,
-                    auth: readExample("docs/operate/snapshots.md", authorities).auth,
+                    auth: readAppRoleExample(authorities).auth,
                     pod: POD,
                 } as VaultBackupArgs;
                 await stack.up(withArgs(shown));

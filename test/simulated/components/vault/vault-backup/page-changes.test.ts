@@ -5,7 +5,7 @@ import { VaultBackup } from "../../../../../components/vault/vault-backup/vault-
 import { deploy } from "../../../../../sdk/testing";
 import { tlsFiles } from "../../../../support/vault/cluster/cluster-arguments";
 import { APP_ROLE, POD } from "../../../../support/vault/snapshot/backup-arguments";
-import { readExample } from "../../../../support/vault/snapshot/backup-pages";
+import { readAppRoleExample, readExample } from "../../../../support/vault/snapshot/backup-pages";
 
 const NAME = "vault-backup";
 let first: VaultBackupArgs;
@@ -18,7 +18,7 @@ beforeAll(async () => {
         auth: APP_ROLE,
         objectLock: { mode: "GOVERNANCE", days: 1 },
     };
-    adapted = readExample("docs/operate/snapshots.md", authorities);
+    adapted = readAppRoleExample(authorities);
 });
 
 const declare =
