@@ -21,6 +21,8 @@ export class Leftovers {
     /** Undefined stands for a component that was renamed or removed, whose objects no other check would name. */
     private parents: readonly (string | undefined)[] = [];
 
+    constructor(private readonly stack: string) {}
+
     public watch(child: pulumi.ResourceTransformationArgs): void {
         this.declared.push(child);
     }
@@ -46,7 +48,7 @@ export class Leftovers {
         // A nested component checks its own children, and may be creating them already.
         const direct = children.filter(({ urn }) => countComponents(urn) === countComponents(own));
         this.parents = [undefined, own, ...direct.map(({ urn }) => urn)];
-        if (!this.listOwn().every(canBeTakenOver)) throw leftoversError(this.left);
+        if (!this.listOwn().every(canBeTakenOver)) throw leftoversError(this.left, this.stack);
     }
 
     /** Until then the update must not count as finished, or the next would not look. */
@@ -58,7 +60,7 @@ export class Leftovers {
     public async assertTakenOver(): Promise<void> {
         if (this.areSettled()) return;
         this.left = findLeftovers(this.left, await Promise.all(this.declared.map(toHolder)));
-        if (!this.areSettled()) throw leftoversError(this.left);
+        if (!this.areSettled()) throw leftoversError(this.left, this.stack);
     }
 
     private listOwn(): readonly PendingCreate[] {

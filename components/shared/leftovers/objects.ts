@@ -173,7 +173,7 @@ function toText(value: unknown): string {
         : "";
 }
 
-export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisError {
+export function leftoversError(leftovers: readonly PendingCreate[], stack: string): PortcullisError {
     const lines = leftovers.map(({ type, urn, inputs }) => {
         const get = (property: string): string => toText(pick(inputs, property));
         const has = (property: string): boolean => get(property) !== "";
@@ -195,7 +195,7 @@ export function leftoversError(leftovers: readonly PendingCreate[]): PortcullisE
         remedy: [
             "Delete each with the stack's credentials, region or cluster, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
             ...new Set(lines),
-            "  pulumi refresh --clear-pending-creates --yes",
+            `  pulumi refresh --clear-pending-creates --yes --stack ${shellQuote(stack)}`,
             ...(leftovers.some(({ type }) => type.startsWith("vault:"))
                 ? ["With HashiCorp's Vault, type `vault` for `bao`."]
                 : []),

@@ -56,7 +56,11 @@ export class Progress {
     /** Whether this update runs without the refresh that it needs, so that the next one still needs it. */
     private isStale = false;
     private open: Pair | undefined;
-    private readonly leftovers = new Leftovers();
+    private readonly stack = `${pulumi.getOrganization()}/${pulumi.getStack()}`.replace(
+        /^organization\//,
+        "",
+    );
+    private readonly leftovers = new Leftovers(this.stack);
 
     /** @param onEnd receives the end entries, which a refused `destroy` must spare */
     constructor(
@@ -116,8 +120,7 @@ export class Progress {
             (isOutdated && isAheadOfRecord(children));
         if (!needsRefresh) return;
         const problem = `The last update of "${name}" did not finish, so the state may not show what it has written.`;
-        const stack = `${pulumi.getOrganization()}/${pulumi.getStack()}`.replace(/^organization\//, "");
-        const remedy = `Run \`${formatRefreshCommand(stack)}\`.`;
+        const remedy = `Run \`${formatRefreshCommand(this.stack)}\`.`;
         announce({ needsRefresh: 1 });
         // A preview does not store its refresh, so it cannot tell whether the update will have one.
         if (pulumi.runtime.isDryRun()) {

@@ -34,6 +34,11 @@ test.each<[unknown, number]>([
     );
 });
 
+test("a pending policy is not held by another kind of object with its name", () => {
+    const holder = { type: "vault:identity/group:Group", name: "child", inputs: { name: "sign" } };
+    expect(findLeftovers([toCreate("vault:index/policy:Policy", holder.inputs)], [holder])).toHaveLength(1);
+});
+
 test("an object that gives no access is not left over", () => {
     expect(findLeftovers([toCreate("aws:sqs/queue:Queue", { name: "events" })], [])).toEqual([]);
 });
@@ -57,5 +62,5 @@ test.each<[string, PendingCreate["inputs"], string]>([
         "AWS_REGION=eu-west-3; for id in $(aws ec2 describe-security-group-rules --filters Name=group-id,Values=sg-1 --query 'SecurityGroupRules[?IsEgress==`true` &&",
     ],
 ])("the remedy for %s", (type, inputs, text) => {
-    expect(leftoversError([toCreate(type, inputs)]).message).toContain(text);
+    expect(leftoversError([toCreate(type, inputs)], "prod").message).toContain(text);
 });
