@@ -89,7 +89,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         async function listUrns(): Promise<string[]> {
             const urns = JSON.stringify(await stack.exportState()).match(/(?<="urn":")[^"]+/g) ?? [];
             // A gate looks up its grants after a failure, and after moto has refused to restore a document.
-            return urns.filter((urn) => !/::pulumi:providers:|:(inputs|failures)$/.test(urn)).sort();
+            // A component looks for the refresh after an update that did not finish. No run reads these answers again.
+            return urns.filter((urn) => !/::pulumi:providers:|:(inputs|failures|refresh)$/.test(urn)).sort();
         }
 
         function assertNothingReplaced({ resources }: RunResult): void {

@@ -45,14 +45,14 @@ afterAll(() => server.close());
 
 type Alter = (ids: string[]) => string[];
 
-function runHsms(alter: Alter): void {
+function runHsms(alter: Alter, State = "ACTIVE"): void {
     const hsms = deployed.state.resources.filter(({ type }) => type.endsWith(":Hsm"));
-    const Hsms = alter(hsms.map(({ id }) => id)).map((HsmId) => ({ HsmId, State: "ACTIVE" }));
+    const Hsms = alter(hsms.map(({ id }) => id)).map((HsmId) => ({ HsmId, State }));
     cluster = { ClusterId: hsms[0]?.outputs.clusterId, Hsms };
 }
 
-async function update(change: Partial<HsmClusterArgs>, alter: Alter) {
-    runHsms(alter);
+async function update(change: Partial<HsmClusterArgs>, alter: Alter, hsmState?: string) {
+    runHsms(alter, hsmState);
     const stack = Object.assign(new SimulatedStack({ skipPreview: true }), { state: deployed.state });
     return (await stack.up(declare(change))).error;
 }
@@ -66,6 +66,12 @@ test.each<Partial<HsmClusterArgs>>([{ hsmCount: 2 }, { hsmCount: 4 }, { deletion
         expect(await update(change, (ids) => ids)).toBeUndefined();
     },
 );
+
+test("beside another HSM, none is deleted while the stack's own are not active, but one may be added", async () => {
+    const addOne = (ids: string[]) => [...ids, "hsm-new"];
+    expect(await update({ hsmCount: 2 }, addOne, "DEGRADED")).toContain("Delete none");
+    expect(await update({ hsmCount: 4 }, addOne, "DEGRADED")).toBeUndefined();
+});
 
 test("a change that leaves the HSMs alone is not held up", async () => {
     expect(await update({ tags: { team: "keys" } }, replaceLast)).toBeUndefined();
