@@ -87,7 +87,10 @@ describe("changes to a deployed FederatedCredentials", function () {
         const refusal = await refusalOf({ reader: { managedPolicies } });
         const [, command = ""] = /`pulumi (state delete .*?)`/.exec(refusal) ?? [];
         await stack.command([...command.replaceAll("'", "").split(" "), "--yes"]);
-        assert.deepEqual(listDeleted(await stack.up(run({ reader: { managedPolicies } }))), []);
+        assert.deepEqual(
+            listDeleted(await stack.up({ ...run({ reader: { managedPolicies } }), refresh: true })),
+            [],
+        );
     });
 
     it("detaches a policy in one deployment", async () => {

@@ -95,8 +95,7 @@ describe("CertIssuers, with the real provider", function () {
         let output = "";
         await assert.rejects(stack.up({ ...broken, onOutput: (text) => (output += text) }));
         assert.match(output, /Waiting up to 3s until the ClusterIssuer "letsencrypt-production" is ready/);
-        await stack.refresh();
-        const { message } = await failureOf(stack.up(broken));
+        const { message } = await failureOf(stack.up({ ...broken, refresh: true }));
         assert.match(message, /kubectl describe clusterissuer letsencrypt-production/);
     });
 

@@ -78,9 +78,12 @@ for (const [product, findProgram] of [
             const workloads = { main: { ...main, caBundle: undefined }, edge: edge() };
             const allowLockout = await readLockoutToken(stack.preview(declare({ workloads })));
             const change = declare({ workloads, allowLockout });
-            for (let run = 0; run < 2; run++)
-                assert.match(await refusalOf(stack.up(change)), /error checking oidc discovery URL/);
-            await stack.up(declare());
+            for (const refresh of [false, true])
+                assert.match(
+                    await refusalOf(stack.up({ ...change, refresh })),
+                    /error checking oidc discovery URL/,
+                );
+            await stack.up({ ...declare(), refresh: true });
             assert.match(await readDrift(stack, api), /as deployed/);
         });
 

@@ -144,9 +144,8 @@ describe("VaultPki against lock-outs", function () {
         await failureOf(stack.up(boundTo([SECOND, THIRD], { drill: { tokenTtl: "5m" } })));
         proxy.intercept(undefined);
         assert.deepEqual(await signIn(), [false, true, true]);
-        await stack.refresh();
-        const allowLockout = await readLockoutToken(stack.preview(boundTo([THIRD])));
-        const printed = printedBy(await stack.up(boundTo([THIRD], { allowLockout })));
+        const allowLockout = await readLockoutToken(stack.preview({ ...boundTo([THIRD]), refresh: true }));
+        const printed = printedBy(await stack.up({ ...boundTo([THIRD], { allowLockout }), refresh: true }));
         assert.match(printed, /- cert-manager, snapshot: from 127\.0\.1\.0\/24/);
         await assertAdmitted([false, false, true]);
     });

@@ -129,7 +129,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             const preview = await stack.preview();
             assert.match(toldBy(preview), /upgrade of example-vault has not finished: 3 of 3 nodes/);
             assert.ok(namesOf(preview, "update").includes("group"));
-            await stack.up();
+            await stack.up({ refresh: true });
             await assertUpgraded();
         });
     }
@@ -145,7 +145,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             /did not finish: no new node started in 3 seconds.*describe-scaling-activities/s,
         );
         refreshes.limit = Infinity;
-        assert.doesNotMatch(toldBy(await stack.up()), /will be replaced|not finished/);
+        assert.doesNotMatch(toldBy(await stack.up({ refresh: true })), /will be replaced|not finished/);
         assert.deepEqual(await ids(), before);
     });
 
@@ -164,7 +164,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             toldBy(await stack.preview({ program: program({ binary: older }) })),
             /2\.0\.1 and 1\.21\.4/,
         );
-        await stack.up();
+        await stack.up({ refresh: true });
         await assertUpgraded();
         assert.deepEqual((await ids()).filter((id) => upgraded.includes(id)).length, 1);
         assert.deepEqual(changesOf(await stack.preview()), {});
@@ -250,7 +250,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             (await failureOf(stack.up({ program: createFirst }))).message,
             /TargetGroupAssociationLimit/,
         );
-        await stack.up();
+        await stack.up({ refresh: true });
         assert.notEqual(await output("loadBalancerDnsName"), dnsName);
         const balancers = await callQuery(aws.url, "elasticloadbalancing", {
             Action: "DescribeLoadBalancers",
@@ -283,11 +283,11 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         const forgetKey = () =>
             stack.command(["state", "delete", "--yes", "--force", "--target-dependents", urn]);
         await forgetKey();
-        const { message } = await failureOf(stack.up());
+        const { message } = await failureOf(stack.up({ refresh: true }));
         assert.match(message, /The nodes are sealed by arn:.*but the stack has/);
         assert.ok(message.includes(`pulumi state delete --force --target-dependents '${urn}'\n`), message);
         await forgetKey();
-        await stack.up({ program: program({ adopt: true }) });
+        await stack.up({ program: program({ adopt: true }), refresh: true });
         assert.deepEqual([await output("kmsKeyArn"), await ids()], [keyArn, before]);
     });
 });

@@ -297,7 +297,7 @@ describe("a VaultCluster with defaults, on the real AWS provider", function () {
         });
         assert.match((await failureOf(stack.up()).finally(allow)).message, /UnauthorizedOperation/);
         assert.ok((await listReadableFolders(aws, output("nodeRoleArn"))).includes("old"));
-        logGroupName = (await stack.up()).outputs.logGroup?.value;
+        logGroupName = (await stack.up({ refresh: true })).outputs.logGroup?.value;
         assert.deepEqual(await listReadableFolders(aws, output("nodeRoleArn")), ["new"]);
     });
 
