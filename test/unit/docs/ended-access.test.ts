@@ -6,7 +6,7 @@ import { proseOf } from "../../support/shared/pages";
 
 test("each row for leavers, and each leaked credential, has a case against the service", () => {
     const [, table = ""] =
-        /^### Remove a leaver everywhere$([^]*?)^#/m.exec(proseOf("docs/operate/stacks.md")) ?? [];
+        /^## Remove a leaver everywhere$([^]*?)^#/m.exec(proseOf("docs/operate/stacks.md")) ?? [];
     const rows = [...table.matchAll(/^\| \[?([^\]|]+?)(?:\]\S+)? +\|/gm)].slice(2).map(([, cell]) => cell);
     const headings = proseOf("docs/emergency/leaked.md").match(/(?<=^##+ ).*/gm) ?? [];
     const others = ["A key of Vault's PKI", "Give Vault the CRLs", "Check the result"];

@@ -1,5 +1,5 @@
 /** The report of `portcullis status` on stacks with many components, which share certificates. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
@@ -13,6 +13,7 @@ import { runPulumiProgram } from "../../../../tools/quickstart/program";
 import { currentAuthority, DAY } from "../../../support/pki/certificates";
 import { makePgpHolders } from "../../../support/pki/pgp-holders";
 import { certified, makeTiers } from "../../../support/pki/tiers";
+import { assertSays, readBlock } from "../../../support/shared/pages";
 import { EXAMPLE_CONFIG } from "../../../support/shared/releases/vault-example";
 import { exportMockedStack } from "../../../support/status/mocked-export";
 import { clusterArgs, SERVER_NAME } from "../../../support/vault/cluster/cluster-arguments";
@@ -173,8 +174,8 @@ describe("the Vault example with SSH and federation", () => {
     });
 
     test("has the gates that docs/reference/commands/status.md shows", () => {
-        const gates = formatReport(assess(state)).split("\n\n").at(-2);
-        expect(readFileSync("docs/reference/commands/status.md", "utf8")).toContain(gates);
+        const sample = readBlock("docs/reference/commands/status.md", "A stack with many gates", "text");
+        assertSays(formatReport(assess(state)), sample);
     });
 });
 

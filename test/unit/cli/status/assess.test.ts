@@ -1,5 +1,4 @@
 /** The report of `portcullis status`, on states that the real engine wrote, as they are and with one thing changed. */
-import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { assessStack } from "../../../../cli/status/assess";
 import { formatFleetReport } from "../../../../cli/status/fleet-text";
@@ -7,6 +6,7 @@ import { chooseExitCode, type StackReport } from "../../../../cli/status/report"
 import { formatReport } from "../../../../cli/status/text";
 import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { DAY } from "../../../support/pki/certificates";
+import { assertSays, readBlock } from "../../../support/shared/pages";
 import {
     AFTER_RELEASES,
     findEntry,
@@ -282,7 +282,7 @@ describe("the screen", () => {
         const state = without(readReleasedState("session"), "account-policy");
         const text = formatReport(assess(state, "2027-02-12"));
         expect(text).not.toContain("(--details)");
-        expect(readFileSync("docs/operate/stacks.md", "utf8")).toContain(text);
+        assertSays(text, readBlock("docs/operate/stacks.md", "Run status every day", "text"));
     });
 
     test("passes no control character of a name on to the terminal", () => {
