@@ -19,7 +19,7 @@ describe("the installation", () => {
         ["docs/start/install.md", "1. Install the package"],
     ])("in %s installs the file that `npm pack` writes, and names no other release", (page, heading) => {
         expect(shellBlocks(page, heading).slice(0, 2)).toEqual([
-            "npm ci && npm pack\n",
+            "npm ci\nnpm pack\n",
             `npm install ./${tarball} @pulumi/pulumi\n`,
         ]);
         const releases = read(page).match(/(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)/g);
