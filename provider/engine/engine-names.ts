@@ -28,6 +28,8 @@ export const STACK_INPUT = "__stack";
 
 /** The internal input with the `Naming` of a resource in a ProductionVault, as JSON. It is never stored. */
 export const NAMING_INPUT = "__naming";
+/** The internal input with the `ArgumentNames` of a component's child. It is never stored. */
+export const ARGUMENTS_INPUT = "__arguments";
 
 /** The internal input with the stack's `DeployedAccounts`, as JSON. It is never stored. */
 export const ACCOUNTS_INPUT = "__accounts";

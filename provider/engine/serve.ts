@@ -13,7 +13,6 @@ import {
     PROVIDER_NAME_SETTING,
     SECRET_INPUTS,
     MASKED_VALUES_INPUT,
-    NAMING_INPUT,
     STACK_INPUT,
     STACK_NAME_SETTING,
     toEngineTypes,
@@ -37,8 +36,9 @@ import { stabilizeInputs } from "./stable-inputs";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
 import { fromEngine, toEngine } from "./unknown-sentinels";
 import { escapeMultiline } from "../shared/text/escape-controls";
-import { getNaming, nameProperty, quoteArgument, withNaming, type Naming } from "../shared/text/naming";
+import { nameProperty, quoteArgument } from "../shared/text/naming";
 import { adviseIfFileError } from "../shared/error-code";
+import { findCommonNamings, readNamings, withNamings, type Namings } from "./namings";
 
 export type { ReadConfig } from "./resource";
 
@@ -109,7 +109,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     let client: Client | undefined;
     const now = (): Date => new Date();
     // Only `check` is told a resource's naming. Other calls know what all resources of this type agree on.
-    const namings: (Naming | undefined)[] = [];
+    const namings: Namings[] = [];
     const { log, markRefusal, flush } = createLog(declared, write);
     const context = (): Context<Client> => ({
         get client() {
@@ -133,10 +133,10 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
     const wrapHandler =
         <Args extends unknown[], T>(
             handler: (...args: Args) => Promise<T>,
-            findNaming: (...args: Args) => Naming | undefined = () => findCommonNaming(namings),
+            findNamings: (...args: Args) => Namings = () => findCommonNamings(namings),
         ) =>
         (...args: Args) =>
-            withNaming(findNaming(...args), () => trackInFlight(handler(...args)))
+            withNamings(findNamings(...args), () => trackInFlight(handler(...args)))
                 .catch((error: unknown) => {
                     if (isRefusal(error)) markRefusal();
                     throw markTransient(
@@ -157,7 +157,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             return Promise.resolve();
         },
         check: wrapHandler(async (olds: unknown, news: unknown) => {
-            namings.push(getNaming());
+            namings.push(readNamings(olds, news));
             const lastInputs = decode(olds ?? {}) as Props;
             const { [SECRET_INPUTS]: secretNames, ...givenInputs } = readProgramInputs(news, declared);
             const listed = (news as Props)[MASKED_VALUES_INPUT];
@@ -192,7 +192,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
                     return text.includes("\n") ? `\n${text}` : `${nameProperty(property)}: ${text}`;
                 }).map((reason) => ({ property: "", reason: escapeMultiline(reason) })),
             };
-        }, readNamingInput),
+        }, readNamings),
         diff: wrapHandler(async (id: string, olds: Props, news: Props) => {
             const state = decodeState(olds);
             const planned = decode(news) as PlannedInputs<Inputs>;
@@ -327,18 +327,6 @@ function readProgramInputs(news: unknown, declared: Declarations): Props {
     if (typeof accounts === "string") declared.accounts = JSON.parse(accounts) as DeployedAccounts;
     const inputs = fromEngine(news) as Props;
     return hints === undefined ? inputs : { ...inputs, [HINTS_INPUT]: fromEngine(hints) };
-}
-
-function readNamingInput(_olds: unknown, news: unknown): Naming | undefined {
-    const input = (news as Props)[NAMING_INPUT];
-    // The cast is safe: only DynamicResource sets this input.
-    return typeof input === "string" ? (JSON.parse(input) as Naming) : undefined;
-}
-
-/** The same part of two ProductionVaults has the same arguments, but other files. */
-function findCommonNaming([first, ...others]: readonly (Naming | undefined)[]): Naming | undefined {
-    if (first === undefined || others.some((other) => other?.part !== first.part)) return undefined;
-    return others.every((other) => other?.vault === first.vault) ? first : { ...first, sources: [] };
 }
 
 /** Makes Pulumi store an object that was created before a later step failed. Pulumi defines the fields' names. */

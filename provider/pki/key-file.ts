@@ -6,7 +6,7 @@ import { adviseOnFile, errorCode } from "../shared/error-code";
 import { decryptPrivateKey, encryptPrivateKey } from "./x509/keys";
 import { readFileTextAsync } from "../shared/input/file-text";
 import { LIMITS } from "../shared/input/limits";
-import { quoteArgument, spellArgument } from "../shared/text/naming";
+import { nameProperty, quoteArgument } from "../shared/text/naming";
 
 /** The location of an AES-256 encrypted private key, and of its passphrase. */
 export interface KeyFile {
@@ -96,7 +96,7 @@ function readPassphrase(file: KeyFile, property: string): string {
     if (passphrase !== undefined && passphrase !== "") return passphrase;
     throw new PortcullisError({
         code: "InvalidConfiguration",
-        problem: `${spellArgument(`${property}.passphraseVariable`)}: The environment variable ${file.passphraseVariable} is not set.`,
+        problem: `${nameProperty(`${property}.passphraseVariable`)}: The environment variable ${file.passphraseVariable} is not set.`,
         remedy: "Set it to the passphrase of the key file, in the environment where you run pulumi.",
         property: `${property}.passphraseVariable`,
     });

@@ -14,6 +14,7 @@ import { UNPROTECTED } from "./options";
 import { findClient } from "./references";
 import { withHints } from "./hints";
 import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
+import { nameInputs } from "../../../provider/engine/classes/dynamic";
 
 export interface Client {
     readonly name: string;
@@ -55,6 +56,12 @@ function certificateFieldOrEmpty(pem: unknown, readField: (pem: string) => strin
     return typeof pem === "string" ? (tryOrUndefined(() => readField(pem)) ?? "") : "";
 }
 
+const ISSUER_ARGUMENTS = {
+    authorityCertificatePem: "authority",
+    authorityPrivateKeyPem: "authority.privateKeyPem",
+    authorityKeyFile: "authority.privateKeyFile",
+};
+
 function issueCertificate(
     componentName: string,
     clientName: string,
@@ -72,7 +79,10 @@ function issueCertificate(
     // Override Pulumi's inherited `protect` option, so that a client can still be removed.
     const certificate = new ClientCertificate(
         `${componentName}-client-${clientName}`,
-        withHints(inputs, { component: componentName, part: clientName }),
+        withHints(
+            { ...inputs, ...nameInputs(ISSUER_ARGUMENTS) },
+            { component: componentName, part: clientName },
+        ),
         { parent, ...UNPROTECTED },
     );
     const { certificatePem } = certificate;

@@ -15,6 +15,7 @@ import { SAVED_PROPERTY_ARGS } from "./outputs/saved-outputs";
 import type { Plan } from "./plan";
 import { listDefaultRules, toPlannedRule } from "./rules";
 import type { Setup } from "./setup";
+import { nameInputs } from "../../../provider/engine/classes/dynamic";
 
 type CreatedRule = PlannedRuleArgs & { readonly name: string; readonly ruleId: pulumi.Output<string> };
 
@@ -30,11 +31,23 @@ export function createAccessRules(
     const cas = new Map(
         authorities.accepted.map(({ label, certificatePem }) => [
             label,
-            new Ca(`${name}-ca-${label}`, { caPem: certificatePem, plan: name }, opts),
+            new Ca(
+                `${name}-ca-${label}`,
+                {
+                    caPem: certificatePem,
+                    plan: name,
+                    ...nameInputs({ caPem: `authority.certificates["${label}"]` }),
+                },
+                opts,
+            ),
         ]),
     );
     const rules = plan.managedRules.map((rule) => {
         const ca = rule.authority && cas.get(rule.authority.label);
+        // Only a certificate that the user gives can lack a valid common name.
+        const certificates = Object.keys(rule.holders ?? {}).map(
+            (client, index) => [`cns[${index}]`, `clients["${client}"].certificatePem`] as const,
+        );
         const inputs = {
             ...rule.criteria,
             // `holders` maps clients to common names. `cns` repeats the names, so that Pulumi also encrypts `cns` if a
@@ -44,6 +57,7 @@ export function createAccessRules(
             // Unlike other outputs, `id` is known in a preview even if the resource will be updated.
             ...(ca === undefined ? {} : { caIds: [ca.id] }),
             replaceToNarrow: true,
+            ...nameInputs(Object.fromEntries(certificates)),
             plan: name,
         };
         const hints = { component: name, part: rule.name };

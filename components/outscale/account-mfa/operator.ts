@@ -14,6 +14,8 @@ import type { AccountSettings } from "./schema";
 export interface Operator {
     /** The operator's certificates, newest first; undefined if Pulumi has no client's private key. */
     readonly credentials: pulumi.Input<PresentedCertificateArgs[]> | undefined;
+    /** The argument that has the certificate and its key. */
+    readonly argument?: pulumi.Input<string>;
     /** The operator's name, if every rule lists only other common names. */
     readonly refusedName?: string;
 }
@@ -29,10 +31,14 @@ export function chooseOperator(
 ): Operator {
     const { operator } = args;
     if (operator === undefined) return chooseDefaultOperator(args, clients, savedOutputs);
-    if (typeof operator === "object") return { credentials: [operator] };
+    if (typeof operator === "object") return { credentials: [operator], argument: "operator" };
     const client = findOperator(operator, clients);
     const isRefused = rankClient(client, args.rules) === RANK.fromNowhere;
-    return { credentials: client.listCredentials?.(), ...(isRefused && { refusedName: operator }) };
+    return { ...toOperator(client), ...(isRefused && { refusedName: operator }) };
+}
+
+function toOperator({ name, listCredentials }: Client) {
+    return { credentials: listCredentials?.(), argument: `clients["${name}"]` };
 }
 
 function rankClient(client: Client, rules: AccountSettings["rules"]): number {
@@ -63,16 +69,14 @@ function chooseDefaultOperator(
     if (best === undefined) return { credentials: undefined };
     const tiedClients = candidates.filter(({ rank }) => rank === best.rank).map(({ client }) => client);
     const refusal = best.rank === RANK.fromNowhere && { refusedName: best.client.name };
-    if (tiedClients.length === 1 || !canRunProviders())
-        return { credentials: best.client.listCredentials?.(), ...refusal };
+    if (tiedClients.length === 1 || !canRunProviders()) return { ...toOperator(best.client), ...refusal };
     // Among tied clients, keep the operator of the last deployment.
-    const chosenCredentials = savedOutputs.then((outputs) => {
+    const chosen = savedOutputs.then((outputs) => {
         const previousName = findLastOperator(outputs);
-        return (
-            (tiedClients.find(({ name }) => name === previousName) ?? best.client).listCredentials?.() ?? []
-        );
+        return toOperator(tiedClients.find(({ name }) => name === previousName) ?? best.client);
     });
-    return { credentials: pulumi.output(chosenCredentials), ...refusal };
+    const credentials = pulumi.output(chosen.then((client) => client.credentials ?? []));
+    return { credentials, argument: chosen.then(({ argument }) => argument), ...refusal };
 }
 
 /** A Pulumi output may turn out to be any value. */

@@ -21,6 +21,7 @@ import {
 import { readQuotableValues } from "./secrets";
 import type { Setup } from "./setup";
 import type { AccountSettings } from "./schema";
+import { nameInputs } from "../../../provider/engine/classes/dynamic";
 
 /** The values and options that the resources declared after the plan need. */
 export interface Plan {
@@ -42,8 +43,9 @@ export interface Plan {
 export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChildren): Plan {
     const { name, args, parent, authorities, clients, operator } = setup;
     // The operator is the client that Pulumi authenticates as.
-    const { credentials } = operator;
-    const certificateArgs = credentials === undefined ? {} : { clientCertificates: credentials };
+    const { credentials, argument = "operator" } = operator;
+    const names = nameInputs({ "clientCertificates[0]": argument });
+    const certificateArgs = credentials === undefined ? {} : { clientCertificates: credentials, ...names };
     const protectedIdentities = buildProtectedIdentities(args.protect, clients, authorities);
     const managedRules = buildManagedRules(args, authorities.accepted, clients);
     const defaultRules = listDefaultRules(args);
@@ -56,6 +58,7 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
         rules: [...managedRules.map(toPlannedRule), ...plannedKeptRules],
         protect: protectedIdentities,
         clientCertificates: credentials ?? [],
+        ...names,
         holders: clients.map((client) => ({
             name: client.name,
             commonName: client.commonName,

@@ -8,6 +8,7 @@ import type { KeyPairArgs } from "./args";
 import { findAccessKey, findClientWithKey } from "./references";
 import { UNPROTECTED } from "./options";
 import type { Setup } from "./setup";
+import { nameInputs } from "../../../provider/engine/classes/dynamic";
 
 /** Writes the profiles last, so that a file's error cannot stop the update between closing and the trusted session. */
 export function createProfiles(
@@ -22,7 +23,14 @@ export function createProfiles(
         const { certificatePem, privateKeyPem } = findClientWithKey(holder, clients, argPath);
         const keyPair = resolveKeyPair(accessKey, keys, argPath);
         const clientCertificate = { certificatePem, privateKeyPem };
-        const inputs = { ...profileArgs, ...keyPair, profile, clientCertificate };
+        const key = (field: string) =>
+            `${argPath}.accessKey${typeof accessKey === "string" ? "" : `.${field}`}`;
+        const names = {
+            clientCertificate: `clients["${holder}"]`,
+            accessKeyId: key("accessKeyId"),
+            secretKey: key("secretKey"),
+        };
+        const inputs = { ...profileArgs, ...keyPair, profile, clientCertificate, ...nameInputs(names) };
         new SdkProfile(`${name}-profile-${profile}`, inputs, opts);
     }
 }
@@ -31,7 +39,9 @@ export function createProfiles(
 export function createBundles({ name, args, parent, clients }: Setup): pulumi.Output<Record<string, string>> {
     const bundles = mapValues(args.bundles, (bundleArgs, client) => {
         const { certificatePem, privateKeyPem } = findClientWithKey(client, clients, "bundles");
-        const inputs = { ...bundleArgs, certificatePem, privateKeyPem };
+        const path = `clients["${client}"]`;
+        const names = { certificatePem: `${path}.certificatePem`, privateKeyPem: `${path}.privateKeyPem` };
+        const inputs = { ...bundleArgs, certificatePem, privateKeyPem, ...nameInputs(names) };
         return new Pkcs12Bundle(`${name}-bundle-${client}`, inputs, { parent, ...UNPROTECTED }).pkcs12;
     });
     return pulumi.secret(bundles);

@@ -10,6 +10,7 @@ import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import { withHints } from "./hints";
 import type { Plan } from "./plan";
 import type { Setup } from "./setup";
+import { nameInputs } from "../../../provider/engine/classes/dynamic";
 
 export interface SessionBaseline {
     /** The account's keys and policy before any change. */
@@ -100,6 +101,7 @@ export function requireTrustedSession(
         record: baseline.found,
         plan: name,
         ...certificates,
+        ...nameInputs({ blocking: "trustedSession", blockingRules: "trustedSession" }),
     };
     return new ApiAccessPolicy(`${name}-policy`, policyArgs, {
         ...childOpts,

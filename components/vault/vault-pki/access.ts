@@ -223,7 +223,7 @@ const ROLE_FIELDS: Readonly<Record<string, readonly [field: string, effect: Sett
         "keyType",
         {
             read: readKeyTypes,
-            fix: `deploy with ${quoteArgument("leafKeyType", '"any"')} until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default`,
+            fix: `deploy with ${nameArgument("leafKeyType", '"any"')} until every client requests keys of the new type, and then confirm the change. cert-manager requests RSA keys by default`,
         },
     ],
     leafLifetime: ["maxTtl", { read: readLifetime, so: "certificates last longer" }],

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { AUTONAMING_SETTING } from "../../shared/autonaming";
 import { getNaming, quoteArgument } from "../../shared/text/naming";
 import {
+    ARGUMENTS_INPUT,
     ACCOUNTS_INPUT,
     AUTONAMING_INPUT,
     DEPLOYING_INPUT,
@@ -41,6 +42,11 @@ const announceStack = oncePerRun((): pulumi.Input<string> => {
     const urn = `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::`;
     return setRootResource(engine.getChannel().getTarget(), urn).then(getFullStackName);
 });
+
+/** Returns the input with which a child's messages name its component's arguments, in place of its own inputs. */
+export function nameInputs(names: Readonly<Record<string, pulumi.Input<string>>>): object {
+    return canRunProviders() ? { [ARGUMENTS_INPUT]: names } : {};
+}
 
 export abstract class DynamicResource extends pulumi.CustomResource {
     protected constructor(

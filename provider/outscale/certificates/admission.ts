@@ -122,7 +122,7 @@ export function planEndings(
         ].join(", and ");
         return kind === "given"
             ? rename
-            : `raise ${nameArgument("authority.generation")} with ${nameArgument("keepPrevious", "true")}, and set ${nameArgument("keepPrevious", "false")} once the new certificates are in use. Or ${rename}`;
+            : `raise ${nameArgument("authority.generation")} with ${nameArgument("authority.keepPrevious", "true")}, and set ${nameArgument("authority.keepPrevious", "false")} once the new certificates are in use. Or ${rename}`;
     };
 }
 

@@ -98,7 +98,7 @@ function formatReturnWarning(generation: string, hasKeyFile: boolean): Message {
         ? "If its key file still exists, that key and its certificates work again, even if they have leaked."
         : "That generation gets a new key, so its earlier certificates stay refused.";
     return toWarnings([
-        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set ${nameArgument("authority.keepPrevious", "false")} until you raise ${nameArgument("generation")}.`,
+        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set ${nameArgument("authority.keepPrevious", "false")} until you raise ${nameArgument("authority.generation")}.`,
     ]);
 }
 
@@ -107,7 +107,7 @@ function lostKeyFailure(generationNumber: number): CheckFailure {
         `Generation ${generationNumber} of the CA is to be replaced, or its key is no longer in the state.`,
         "A new key would lock out everyone who holds one of its certificates. Nothing was changed.",
         `  To get a new key:   set ${nameArgument("authority.generation")} to ${generationNumber + 1}, and run \`pulumi up\` without`,
-        `                      \`--replace\`. Existing certificates work until you set ${nameArgument("keepPrevious", "false")}.`,
+        `                      \`--replace\`. Existing certificates work until you set ${nameArgument("authority.keepPrevious", "false")}.`,
     ].join("\n");
     return { property: "authority", reason };
 }

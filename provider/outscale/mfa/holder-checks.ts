@@ -155,7 +155,7 @@ function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const isRefusedByCommonName = ({ after }: Lockout) =>
         after.rules.some(({ isNameRefused }) => isNameRefused);
     const authorityArgument = hints.isMade
-        ? `${nameArgument("keepPrevious", "true")} and one generation at a time`
+        ? `${nameArgument("authority.keepPrevious", "true")} and one generation at a time`
         : `the old CA in ${nameArgument("authority.certificates")}`;
     const namesRemedy = isTotal
         ? `one of today's ${nameArgument("clients")} beside the new ones`

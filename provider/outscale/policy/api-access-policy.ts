@@ -290,10 +290,9 @@ function describeChange(desired: Policy, current: Policy): string {
     return `limit the lifetime of access keys to ${desired.maxAccessKeyExpirationSeconds} seconds`;
 }
 
-const PROVIDER_KEY_REMEDY = `For the provider's own key: extend it with a duration in ${quoteArgument("expire")} of \`KeyAudit\`, or configure another key of the root user.`;
-const CERTIFICATE_REMEDY = `For the certificate: set ${quoteArgument("probe")} to one that a rule admits, or configure one for the provider.`;
-const KEY_REMEDY =
-    "Set an expiration date below the maximum, or remove the key. `KeyAudit` can do either, by the key's id.";
+const PROVIDER_KEY_REMEDY = `For the provider's own key: extend it with a duration in ${quoteArgument("expire")} of \`KeyAudit\` or of AccountMfa's ${quoteArgument("trustedSession")}, or configure another key of the root user.`;
+const CERTIFICATE_REMEDY = `For the certificate: set ${quoteArgument("probe")}, or AccountMfa's ${quoteArgument("operator")}, to one that a rule admits, or configure one for the provider.`;
+const KEY_REMEDY = `Set an expiration date below the maximum, or remove the key. \`KeyAudit\` or AccountMfa's ${quoteArgument("trustedSession")} can do either, by the key's id.`;
 const RULE_REMEDY = "Retire the rule, or add a CA to it, in an earlier deployment.";
 
 /**

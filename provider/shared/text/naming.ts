@@ -91,6 +91,16 @@ export function getNaming(): Naming | undefined {
     return current.getStore();
 }
 
+/** What a component's user has written, such as `authority.privateKeyPem`, by the input of the child that gets it. */
+export type ArgumentNames = Readonly<Record<string, string>>;
+export const argumentNames = new AsyncLocalStorage<ArgumentNames>();
+
+function toArgument(path: string): string {
+    const names = Object.entries(argumentNames.getStore() ?? {});
+    const found = names.find(([input]) => path.startsWith(input) && !/^\w/.test(path.slice(input.length)));
+    return found === undefined ? path : found[1] + path.slice(found[0].length);
+}
+
 /** Chooses between two wordings, where ProductionVault's user has something else to do. */
 export function chooseWording(own: string, inProductionVault: string): string {
     return getNaming() === undefined ? own : inProductionVault;
@@ -105,16 +115,16 @@ export function nameComponent(type: string, name: string): string {
  * Names an argument within a sentence: as code, or as a file.
  * @param value shown after the name
  */
-export function nameArgument(path: string, value?: string): string {
-    const naming = getNaming();
+export function nameArgument(input: string, value?: string): string {
+    const [path, naming] = [toArgument(input), getNaming()];
     const moved = naming && MOVED_ARGUMENTS.get(path);
     if (moved !== undefined) return quoteArgument(moved);
     return (naming && FILE_ARGUMENTS.get(path)) ?? quoteArgument(addPartKey(path, naming), value);
 }
 
 /** Names what a failure or a row is about, without backticks. A file, or what is no argument of the part, stays as it is. */
-export function nameProperty(path: string): string {
-    const naming = getNaming();
+export function nameProperty(input: string): string {
+    const [path, naming] = [toArgument(input), getNaming()];
     if (naming?.sources?.some(([, source]) => source === path) === true) return path;
     // A resource adds an item's name to its index.
     const item = path.replace(/(?<=\[\d+\]) ".*"/, "");

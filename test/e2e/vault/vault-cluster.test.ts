@@ -267,7 +267,7 @@ describe("VaultCluster on the real engine", function () {
         );
         assert.match(
             failure.message,
-            /'example-vault-tls-check' has a problem: privateKey: The private key does not match the certificate\. Use the key/,
+            /'example-vault-tls-check' has a problem: tls\.privateKey: The private key does not match the certificate\. Use the key/,
         );
         const { outputs: _outputs, ...up } = first;
         assertHidden(

@@ -18,7 +18,6 @@ const aws = createAwsLoader(
 );
 
 const STATEMENT_ID = "ReadLists";
-const OTHER_BUCKET = `Give another ${quoteArgument("bucketName")}, or leave it out and serve the CRLs yourself.`;
 
 interface BucketPlace {
     readonly bucket: string;
@@ -41,7 +40,7 @@ async function assertPolicyKept(
     const lookup = aws("s3/getBucketPolicy").getBucketPolicy(place, { parent });
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
     if (found === undefined) {
-        const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another ${quoteArgument("bucketName")}.`;
+        const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another ${nameArgument("revocation.bucketName")}.`;
         warn(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
@@ -52,7 +51,7 @@ async function assertPolicyKept(
     throw invalidInput(
         "revocation.adopt",
         `The policy of the bucket ${bucket} would lose ${lost.join("; ")}.`,
-        `Declare ${nameArgument("revocation.vpcEndpointIds")} as the policy has them, and change them in a later update. Remove other statements from the policy first, or give another ${quoteArgument("bucketName")}.`,
+        `If the policy limits readers to VPC endpoints, list the same ones in ${nameArgument("revocation.vpcEndpointIds")}. If it has other statements, delete those from it, or give another ${nameArgument("revocation.bucketName")}.`,
     );
 }
 
@@ -68,7 +67,7 @@ async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): P
         `The bucket ${place.bucket} exists already, and is not in this stack's state.`,
         policy.includes(`"${STATEMENT_ID}"`)
             ? `\`pulumi destroy\` keeps the bucket, because certificates point to its CRLs. ${remedy}`
-            : OTHER_BUCKET,
+            : `Give another ${nameArgument("revocation.bucketName")}, or leave it out and serve the CRLs yourself.`,
     );
 }
 
@@ -111,7 +110,7 @@ export async function declareListBucket(
     region.apply((actual: string | undefined) => {
         if (namedRegion !== undefined && actual !== undefined && actual !== namedRegion)
             warn(
-                `${nameProperty("revocation.url")} names the region ${namedRegion}, but the bucket is in ${actual}. Correct it before you sign anything.`,
+                `${nameProperty("revocation.url")} names the region ${namedRegion}, but the bucket is in ${actual}. Change the URL to ${folder.replace(`.${namedRegion}.amazonaws.`, `.${actual}.amazonaws.`)} before you sign anything.`,
                 parent,
             );
     });

@@ -11,6 +11,7 @@ import {
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ComponentContext } from "../../../shared/component-context";
+import { nameInputs } from "../../../../provider/engine/classes/dynamic";
 
 export interface TlsSecret {
     readonly secret: Secret;
@@ -48,6 +49,11 @@ export function createTlsSecret(
             // The check only needs the public key, which can be stored in its state unencrypted.
             publicKey: pulumi.unsecret(privateKey.apply(derivePublicKeyPem)),
             authorities,
+            ...nameInputs({
+                certificate: "tls.certificate",
+                privateKey: "tls.privateKey",
+                authorities: "tls.authorities",
+            }),
         },
         { parent: context.parent },
     );

@@ -14,6 +14,8 @@ import type { Volume } from "../node/volumes";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import type { Rollout } from "./rollout";
 import type { TaggedContext } from "../../../shared/component-context";
+import { nameInputs } from "../../../../provider/engine/classes/dynamic";
+import { getSubnetProperty } from "../subnets";
 
 /** The inputs that can only change by replacing the running nodes. */
 export interface NodeInputs {
@@ -68,6 +70,7 @@ export function createNodeRelease(
             nodes,
             instanceTypes,
             region,
+            ...nameInputs({ subnets: getSubnetProperty(args) }),
             // Running nodes are only replaced if the Auto Scaling group declares an instance refresh.
             rolling: rolling && rollout.declaresRefresh,
             refreshes: rollout.refreshes,

@@ -107,7 +107,7 @@ describeOnBothProviders("a way on", (scene) => {
         for (const run of [() => stack.preview({ program }), () => stack.up({ program })])
             assert.match(
                 (await failureOf(run())).message,
-                /would lock out operator and pipeline[^]*`keepPrevious: true`/,
+                /would lock out operator and pipeline[^]*`authority.keepPrevious: true`/,
             );
         await stack.up({ program: mfa(SECOND) });
         await assertClosedToAllButHolders();

@@ -96,7 +96,7 @@ export function readEndings(details: string, shortSerial: string): readonly Endi
     switch (step?.replace("Let it expire. To invalidate it sooner, ", "")) {
         case "set `authority.keepPrevious: false` once the new certificates are in use.":
             return ["drop the previous authority"];
-        case "raise `authority.generation` with `keepPrevious: true`, and set `keepPrevious: false` once the new certificates are in use. Or rename the client and its common name throughout the program, which invalidates its current certificate too.":
+        case "raise `authority.generation` with `authority.keepPrevious: true`, and set `authority.keepPrevious: false` once the new certificates are in use. Or rename the client and its common name throughout the program, which invalidates its current certificate too.":
             return ["replace the authority", "rename the client"];
         case undefined:
             return [];

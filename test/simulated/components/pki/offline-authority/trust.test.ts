@@ -348,7 +348,7 @@ describe("revocation lists", () => {
                         lists,
                     },
                 },
-                /names the region ap-south-1/,
+                /names the region ap-south-1, but the bucket is in (\S+)\. Change the URL to http:..lists\.s3\.\1\.amazonaws\.com/,
             ],
         ];
         for (const [changes, warning] of cases) {

@@ -110,7 +110,9 @@ describe("a change that ends an earlier certificate", () => {
         const account = await deployAccount();
         for (const number of [2, 3]) {
             const old = account.take("operator");
-            await expect(account.preview(generation(number, false))).rejects.toThrow("`keepPrevious: true`");
+            await expect(account.preview(generation(number, false))).rejects.toThrow(
+                "`authority.keepPrevious: true`",
+            );
             await account.deploy({ ...generation(number), keepCockpitRule: number === 3 });
             const next = account.take("operator");
             expect([account.admits(old), account.findKey(old)]).toEqual([true, ["account-plan"]]);

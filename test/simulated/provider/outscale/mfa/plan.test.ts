@@ -68,7 +68,7 @@ describe("a change to a deployed account", () => {
         stack.forget(...lost);
         stack.omitProperties(...omitted);
         expect(await expectLockout(stack, NO_OVERLAP, "operator and ci")).toMatch(
-            new RegExp(`${KEEP_CURRENT}.*\`keepPrevious: true\``),
+            new RegExp(`${KEEP_CURRENT}.*\`authority.keepPrevious: true\``),
         );
     });
 

@@ -227,7 +227,9 @@ test("adopts the lists' bucket unless others have written its policy", async () 
         ...READ_LISTS,
         Condition: { StringEquals: { "aws:SourceVpce": "vpce-0123abcd" } },
     });
-    await expect(adopt(limited)).rejects.toThrow(/would lose.*vpce-0123abcd/);
+    await expect(adopt(limited)).rejects.toThrow(
+        /would lose.*vpce-0123abcd.*list the same ones in `revocation.vpcEndpointIds`/,
+    );
     await adopt(limited, { vpcEndpointIds: ["vpce-0123abcd"] });
     await expect(adopt(new Error("AccessDenied"))).rejects.toThrow("AccessDenied");
     await expect(adopt(new Error("AccessDenied"), { adopt: false })).rejects.toThrow(

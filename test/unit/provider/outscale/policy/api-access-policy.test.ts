@@ -105,9 +105,9 @@ describe("requiring a trusted session", () => {
                 `The access rule ${world ?? ""} "Default Rule" [IP 0.0.0.0/0] names no CA.`,
                 `The access rule ${office ?? ""} [IP 192.0.2.0/24] names no CA.`,
                 "There is no client certificate to call with.",
-                "For a key: Set an expiration date below the maximum, or remove the key. `KeyAudit` can do either, by the key's id.",
+                "For a key: Set an expiration date below the maximum, or remove the key. `KeyAudit` or AccountMfa's `trustedSession` can do either, by the key's id.",
                 "For a rule: Retire the rule, or add a CA to it, in an earlier deployment.",
-                "For the certificate: set `probe` to one that a rule admits, or configure one for the provider. The policy was not changed.",
+                "For the certificate: set `probe`, or AccountMfa's `operator`, to one that a rule admits, or configure one for the provider. The policy was not changed.",
             ].join(" "),
         );
         expect(policyOf(account)).toEqual(OPEN);
@@ -338,7 +338,7 @@ describe("at preview", () => {
         expect(apiAccessPolicy.check(given, NOW, {}).failures).toEqual([
             {
                 property: "blocking",
-                reason: `The access key KEY of the EIM user ci never expires. Set an expiration date below the maximum, or remove the key. \`KeyAudit\` can do either, by the key's id. ${end}`,
+                reason: `The access key KEY of the EIM user ci never expires. Set an expiration date below the maximum, or remove the key. \`KeyAudit\` or AccountMfa's \`trustedSession\` can do either, by the key's id. ${end}`,
             },
             {
                 property: "blockingRules",
