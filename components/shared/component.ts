@@ -109,7 +109,8 @@ export abstract class Component extends pulumi.ComponentResource {
         };
         policies = state && new PolicyWatch({ ...deployed, parent: this });
         this.__portcullis = { deployed, readRenamed, children, listChildIds, policies, awsChildren };
-        checkChild = canRunProviders() ? createClusterCheck(this, deployed) : undefined;
+        const isProtected = () => this.__portcullis.deletionProtection !== false;
+        checkChild = canRunProviders() ? createClusterCheck(this, deployed, isProtected) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
 

@@ -6,6 +6,7 @@ import { isInlineProgram } from "../../../provider/engine/classes/engine";
 import { getMocks } from "../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { memoize } from "../../../provider/shared/memo";
+import { nameArgument } from "../../../provider/shared/text/naming";
 import { formatTruncatedList } from "../../../provider/shared/text/shorten";
 import { resolvePlanned } from "../arguments/planned-values";
 import { waitForCheck } from "../chain";
@@ -37,16 +38,26 @@ interface Cluster {
 export function createClusterCheck(
     component: pulumi.Resource,
     context: DeployedContext,
+    isProtected: () => boolean,
 ): pulumi.ResourceTransformation {
     const clusters = new Map<pulumi.Resource | undefined, Promise<Cluster | undefined>>();
     const inspections: Promise<readonly string[]>[] = [];
     let deployedClaims: Promise<ReadonlySet<string> | undefined> | undefined;
-    const check = async ({ resource, type, props }: pulumi.ResourceTransformationArgs): Promise<void> => {
+    const check = async ({
+        resource,
+        type,
+        name,
+        props,
+    }: pulumi.ResourceTransformationArgs): Promise<void> => {
         const deployed = await (deployedClaims ??= readDeployedClaims());
         const provider = resource.getProvider(type);
         if (!clusters.has(provider)) clusters.set(provider, openCluster(provider));
         const cluster = await clusters.get(provider);
-        if (cluster === undefined || deployed === undefined) return;
+        if (deployed === undefined) return;
+        if (cluster === undefined) {
+            if (isProtected()) await rejectSwitchToFiles(context, name, provider);
+            return;
+        }
         const started = listClaims(type, (await resolvePlanned(props)).all)
             .filter((claim) => !deployed.has(JSON.stringify(claim)))
             .map((claim) => inspectClaim(component, cluster, claim));
@@ -75,6 +86,24 @@ export function createClusterCheck(
     };
 }
 
+/** A provider that starts to render replaces its objects, and so deletes them. Only an object in a cluster has a uid. */
+async function rejectSwitchToFiles(
+    context: DeployedContext,
+    name: string,
+    provider?: pulumi.Resource,
+): Promise<void> {
+    if (((await readSettings(provider))?.renderYamlToDirectory ?? "") === "") return;
+    const child = (await context.readChildren()).find(({ suffix }) => `${context.name}-${suffix}` === name);
+    if (!z.object({ uid: z.string() }).safeParse(child?.outputs.metadata).success) return;
+    await context.guard(() => {
+        throw new PortcullisError({
+            code: "InvalidConfiguration",
+            problem: `${context.kind} "${context.name}" is deployed in a cluster, but its provider now renders files, so the update would delete its objects from the cluster.`,
+            remedy: `Keep the provider of the cluster. To accept the outage until the files are applied, set ${nameArgument("deletionProtection", "false")}.`,
+        });
+    });
+}
+
 async function readDeployedClaims(): Promise<ReadonlySet<string> | undefined> {
     const state = await readStackState();
     if (!("resources" in state)) return undefined;
@@ -82,9 +111,10 @@ async function readDeployedClaims(): Promise<ReadonlySet<string> | undefined> {
     return new Set(claims.map((claim) => JSON.stringify(claim)));
 }
 
-/** Returns undefined under mocks, if the provider only renders files, or if a preview does not know its cluster. */
-export async function openCluster(provider: pulumi.Resource | undefined): Promise<Cluster | undefined> {
-    if (getMocks() !== undefined) return undefined;
+/** Returns undefined if a preview does not know one of the provider's settings. */
+async function readSettings(
+    provider: pulumi.Resource | undefined,
+): Promise<z.infer<typeof settingsSchema> | undefined> {
     const config = pulumi.runtime.allConfig();
     const given =
         provider === undefined
@@ -92,7 +122,13 @@ export async function openCluster(provider: pulumi.Resource | undefined): Promis
                   Object.keys(settingsSchema.shape).map((key) => [key, config[`kubernetes:${key}`]]),
               )
             : await readLastOutputs(provider);
-    const settings = settingsSchema.safeParse(given).data;
+    return settingsSchema.safeParse(given).data;
+}
+
+/** Returns undefined under mocks, if the provider only renders files, or if a preview does not know its cluster. */
+export async function openCluster(provider: pulumi.Resource | undefined): Promise<Cluster | undefined> {
+    if (getMocks() !== undefined) return undefined;
+    const settings = await readSettings(provider);
     if (settings?.renderYamlToDirectory !== "") return undefined;
     // An inline program does not have the engine's environment, so its own KUBECONFIG may be for another cluster.
     const isInline = isInlineProgram();

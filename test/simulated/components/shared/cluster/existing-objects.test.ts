@@ -104,6 +104,34 @@ test("asks nothing about what it has deployed, imports or only renders, nor a cl
     expect(readCalls()).toBe("");
 });
 
+test("refuses to render what is in a cluster, unless its protection is off", async () => {
+    class Single extends Component {
+        constructor(deletionProtection: boolean) {
+            super({ type: "portcullis:index:Single" }, "single");
+            const { parent } = this.createChildContext({ deletionProtection });
+            new Child(`kubernetes:${CHILDREN.role[0]}`, "single-role", { metadata }, { parent });
+            this.registerOutputs({});
+        }
+    }
+    const declare = (isProtected: boolean) => () => {
+        hideMocks();
+        new Single(isProtected);
+    };
+    scriptCluster({});
+    // A rendered object lacks the uid that the mocks add.
+    const rendering = {
+        config: configure({ "kubernetes:renderYamlToDirectory": "out" }),
+        mocks: {
+            newResource: ({ name }: { name: string }) =>
+                name === "single-role" ? { state: { metadata } } : undefined,
+        },
+    };
+    const live = await deploy(declare(true), { config: configure() });
+    await expect(live.update(declare(true), rendering)).rejects.toThrow("would delete its objects");
+    await live.update(declare(false), rendering);
+    await (await deploy(declare(true), rendering)).update(declare(true), rendering);
+});
+
 test("warns of a takeover that the provider's environment variable allows", async () => {
     scriptCluster({ Role: THEIRS });
     setVariable("PULUMI_K8S_UPSERT_EXISTING_OBJECTS", "true");
