@@ -1,10 +1,13 @@
 /** Checks what readers of the changelog and of the upgrade page rely on. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
+import { readPackageVersion } from "../../../cli/shared/version";
 import { readCommit, releasesWith } from "../../support/shared/releases/releases";
 
 describe("CHANGELOG.md", () => {
     const changelog = readFileSync("CHANGELOG.md", "utf8");
+    const sections = changelog.split(/^## /m).slice(1);
+    const versions = sections.map((section) => /^\S+/.exec(section)?.[0]);
 
     test("stays short, apart from its upgrade steps", () => {
         const news = changelog
@@ -13,24 +16,26 @@ describe("CHANGELOG.md", () => {
         expect(Buffer.byteLength(news.join(""))).toBeLessThan(10_000);
     });
 
+    test("begins with the package's version and its date, or with what is unreleased", () => {
+        const heading = /(?<=^## ).*/m
+            .exec(changelog)?.[0]
+            .replace(/\d{4}-\d\d-\d\d(, commit \w+)?$/, "DATE");
+        expect(["Unreleased", `${readPackageVersion()} - DATE`]).toContain(heading);
+    });
+
     // Going back to a release starts from this commit.
     test("has the date and commit of each recorded release", () => {
         const listed = changelog.match(/(?<=^## [\d.]+ - \d{4}-\d\d-\d\d, commit )\w{7}/gm) ?? [];
         const recorded = releasesWith("commit.txt").map((release) => readCommit(release).slice(0, 7));
         expect(listed).toEqual(recorded.reverse());
     });
+
+    test("has the steps from the release before in each release, because readers stop at their own", () => {
+        const origins = sections.map((section) => /(?<=^### Upgrade from ).*/m.exec(section)?.[0]);
+        expect(origins).toEqual([...versions.slice(1), undefined]);
+    });
 });
 
-describe("docs/upgrade.md", () => {
-    const page = readFileSync("docs/upgrade.md", "utf8");
-
-    test("sorts each table by release, because readers stop at the first older row", () => {
-        const tables = page
-            .split(/^## /m)
-            .map((section) => [...(section.match(/(?<=^\| (?:≤ )?)\d+\.\d+\.\d+/gm) ?? [])]);
-        const sortNewestFirst = (versions: readonly string[]) =>
-            [...versions].sort((one, other) => other.localeCompare(one, "en", { numeric: true }));
-        expect(tables.flat().length).toBeGreaterThan(10);
-        expect(tables).toEqual(tables.map(sortNewestFirst));
-    });
+test("docs/upgrade.md has only the procedure, in at most 500 words", () => {
+    expect(readFileSync("docs/upgrade.md", "utf8").split(/\s+/).length).toBeLessThanOrEqual(500);
 });

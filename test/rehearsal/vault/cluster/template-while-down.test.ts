@@ -146,7 +146,7 @@ describe("a ProductionVault of an earlier release", function () {
         const instances = await refreshes.instances();
         await node.end();
 
-        const [, target] = /--target '(.+)'/.exec(shellBlocks("docs/upgrade.md", "A slow link").join()) ?? [];
+        const [, target] = /--target '(.+)'/.exec(shellBlocks("CHANGELOG.md", "A slow link").join()) ?? [];
         assert.ok(target);
         const { stack } = await openToday({ rolling: false, snapshotFolder: directory });
         await stack.preview({ target: [target] });
