@@ -3,6 +3,7 @@ import { expect, test } from "@jest/globals";
 import { outscale, type AccountMfa, type AccountMfaArgs } from "../../../../../sdk";
 import { accessKey } from "../../../../../provider/outscale/access-key/access-key";
 import { accessKeySchema } from "../../../../../provider/outscale/access-key/inputs";
+import { readPolicyForPlan } from "../../../../../provider/outscale/policy/account-record";
 import { restoreRules } from "../../../../../provider/outscale/rule/retired-api-access-rule";
 import { EC } from "../../../../support/outscale/account-program";
 import { OUTSIDE, rejection, startProcess } from "../../../../support/outscale/outscale";
@@ -35,6 +36,12 @@ test("a trusted session that was turned on by hand is refused, until it is off",
     setByHand(stack, 30, false);
     await stack.up(closed());
     expect(worksAlone(stack)).toBe(false);
+});
+
+test("a preview may be denied the policy, but an update may not", async () => {
+    const { client } = startProcess(new AccountStack().account, { mishap: () => "denied" }).context;
+    expect(await readPolicyForPlan(client, false)).toBeUndefined();
+    expect((await rejection(readPolicyForPlan(client, true))).message).toContain("ReadApiAccessPolicy");
 });
 
 test("it may be declared, and removing the declaration does not pretend to end it", async () => {

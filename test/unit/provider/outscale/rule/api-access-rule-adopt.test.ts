@@ -180,3 +180,15 @@ test("an adoption that would shut a protected identity out is refused, wider or 
     }
     expect(account.snapshot()).toEqual(before);
 });
+
+test("a destroy does not take the CA off an adopted rule in a trusted session", async () => {
+    const id = putRule(account, { ipRanges: ["203.0.113.0/24"] });
+    const narrowed = { ...asFound, adoptId: id, ipRanges: ["203.0.113.0/24"] };
+    const { state } = await apiAccessRule.create(narrowed, startProcess(account).context);
+    const policy = { MaxAccessKeyExpirationSeconds: 0, RequireTrustedEnv: true };
+    account.restore({ ...account.snapshot(), policy });
+    const process = startProcess(account);
+    const { message } = await rejection(apiAccessRule.delete(id, state, process.context));
+    expect(message).toMatch(/^Refused to restore .* To turn the session off/);
+    expect(process.changes()).toEqual([]);
+});
