@@ -65,6 +65,9 @@ export class PortcullisError extends Error {
     }
 }
 
+// Pulumi takes an error with this flag for a RunError, and prints only its message. The CLI must not import that class.
+Object.defineProperty(PortcullisError.prototype, "__pulumiRunError", { value: true });
+
 const bareProblems = new WeakMap<PortcullisError, string>();
 
 /** Returns whether the error blocks an unsafe change, which no retry can get past. */

@@ -1,9 +1,10 @@
 /** Tells `portcullis comment` and a fleet what a run's text would not show, such as that no output changes. */
 import * as pulumi from "@pulumi/pulumi";
 import { canonicalJson } from "../../shared/canonical-json";
-import { attachMark, type Mark } from "../../shared/text/marks";
+import { removeMark, attachMark, type Mark } from "../../shared/text/marks";
 import { hasRealEngine, oncePerRun } from "./engine";
 import type { StackState } from "./stack-state";
+import { PortcullisError } from "../../shared/errors";
 
 const startRun = oncePerRun(() => {
     announce({ running: 1 });
@@ -35,4 +36,18 @@ export function announce(mark: Mark): void {
     if (!hasRealEngine()) return;
     const text = attachMark({ severity: "status", text: "", mark });
     pulumi.log.info(text, undefined, undefined, true).catch(() => undefined);
+}
+
+/** Marks a refusal that ends the program. Pulumi prints only its message, which would pass for any other failure. */
+export function markUncaughtRefusals(): void {
+    const addMark = (error: unknown): void => {
+        if (!(error instanceof PortcullisError)) return;
+        const message = attachMark({
+            severity: "error",
+            text: removeMark(error.message),
+            mark: { refused: 1 },
+        });
+        Object.defineProperty(error, "message", { get: () => message });
+    };
+    process.prependListener("uncaughtException", addMark).prependListener("unhandledRejection", addMark);
 }

@@ -15,7 +15,7 @@ import {
     STACK_INPUT,
     NAMING_INPUT,
 } from "../engine-names";
-import { announceRun } from "./announce";
+import { markUncaughtRefusals, announceRun } from "./announce";
 import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
@@ -29,7 +29,8 @@ import { listSecretInputs, markMissingOutputs } from "./nested-outputs";
 export { toDynamicType } from "../engine-names";
 export { providerSource, RUNTIME } from "../installation/provider-source";
 
-if (!isProgramProcess()) offerDynamicHost(process.env);
+if (isProgramProcess()) markUncaughtRefusals();
+else offerDynamicHost(process.env);
 
 const NEEDS_PLUGIN = `This option needs the plugin (\`npx portcullis plugin\`). Without the plugin, import the object with ${quoteArgument("adopt")}.`;
 const IMPORT_OPTIONS: UnsupportedOptions = { import: NEEDS_PLUGIN, id: NEEDS_PLUGIN };
@@ -97,19 +98,19 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);
         const mergedOptions = pulumi.mergeOptions(opts, { additionalSecretOutputs: [...secrets], aliases });
         announceRun();
-        const stackTraceLimit = Error.stackTraceLimit;
+        const { stackTraceLimit, prepareStackTrace } = Error;
         // The SDK captures four stack traces per property to find leaked promises. With source maps, that is half the
-        // run time of a large program. The SDK's source positions do not depend on this limit.
-        if (!process.env.PULUMI_DEBUG_PROMISE_LEAKS) Error.stackTraceLimit = 0;
+        // run time of a large program. It takes one more without a limit, which the engine would print below a refusal.
+        if (!process.env.PULUMI_DEBUG_PROMISE_LEAKS)
+            Object.assign(Error, { stackTraceLimit: 0, prepareStackTrace: String });
         try {
             super(type, name, props, { ...mergedOptions, ...providerOption });
         } catch (error) {
-            Error.stackTraceLimit = stackTraceLimit;
+            Object.assign(Error, { stackTraceLimit, prepareStackTrace });
             // The error was created without a stack trace, so capture one now.
             if (error instanceof Error) Error.captureStackTrace(error);
             throw error;
-        } finally {
-            Error.stackTraceLimit = stackTraceLimit;
         }
+        Object.assign(Error, { stackTraceLimit, prepareStackTrace });
     }
 }

@@ -1,5 +1,5 @@
 /** Stack traces while a resource is declared: none for bookkeeping, one where the program is at fault. */
-import { afterEach, beforeAll, expect, test } from "@jest/globals";
+import { afterEach, beforeAll, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ApiAccessRule } from "../../../../../provider/outscale/classes/api-access-rule";
 
@@ -20,26 +20,27 @@ afterEach(() => {
     Object.assign(Error, { stackTraceLimit, prepareStackTrace });
 });
 
-function declare(name: string): Promise<unknown> {
-    const rule = new ApiAccessRule(name, { ipRanges: ["192.0.2.0/24"] });
+function declare(name: string, opts?: pulumi.CustomResourceOptions): Promise<unknown> {
+    const rule = new ApiAccessRule(name, { ipRanges: ["192.0.2.0/24"] }, opts);
     return new Promise((resolve) => rule.ruleId.apply(resolve));
 }
 
-test("the SDK's bookkeeping takes none, its source position stays, and the limit is as it was", async () => {
-    const taken: number[] = [];
-    Error.stackTraceLimit = LIMIT;
-    Error.prepareStackTrace = (error, frames) => {
-        taken.push(frames.length);
-        return String(error);
+test("the SDK gets none, so the engine prints none below a refusal, and the settings are as they were", async () => {
+    const format = jest.fn(String);
+    Object.assign(Error, { stackTraceLimit: LIMIT, prepareStackTrace: format });
+    let seen: unknown[] = [];
+    const transformation = () => {
+        const limit = Error.stackTraceLimit;
+        // The SDK lifts the limit for a resource's source position.
+        Error.stackTraceLimit = Infinity;
+        seen = [limit, new Error("Position").stack];
+        Error.stackTraceLimit = limit;
+        return undefined;
     };
-    const declared = declare("office");
-    expect(Error.stackTraceLimit).toBe(LIMIT);
-    const inConstructor = [...taken];
+    const declared = declare("office", { transformations: [transformation] });
+    expect(seen).toEqual([0, "Error: Position"]);
+    expect([Error.stackTraceLimit, Error.prepareStackTrace]).toEqual([LIMIT, format]);
     await declared;
-    expect(inConstructor.length).toBeGreaterThan(20);
-    const positions = inConstructor.filter((frames) => frames > 0);
-    expect(positions.length).toBeGreaterThan(0);
-    expect(positions.length).toBeLessThan(3);
 });
 
 test("a mistake in the program is still told with its place, and the limit is as it was", () => {
