@@ -178,7 +178,7 @@ describe("the life of a GatewayTls, with the real provider", function () {
 
     it("stays there after a refresh, which ends the provider's own retry", async () => {
         await stack.refresh();
-        await assert.rejects(stack.up(), /was\s+not\s+ready[^]*pulumi\s+up\s+--refresh/);
+        await assert.rejects(stack.up({ refresh: true }), /was\s+not\s+ready[^]*pulumi\s+up\s+--refresh/);
         await assertServes("shop");
     });
 

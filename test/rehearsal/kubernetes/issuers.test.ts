@@ -95,13 +95,14 @@ describe("CertIssuers, with the real provider", function () {
         let output = "";
         await assert.rejects(stack.up({ ...broken, onOutput: (text) => (output += text) }));
         assert.match(output, /Waiting up to 3s until the ClusterIssuer "letsencrypt-production" is ready/);
+        await stack.refresh();
         const { message } = await failureOf(stack.up({ ...broken, refresh: true }));
         assert.match(message, /kubectl describe clusterissuer letsencrypt-production/);
     });
 
     it("succeeds once it is corrected, and then changes nothing and waits for nothing", async () => {
         await stack.preview();
-        await stack.up();
+        await stack.up({ refresh: true });
         const again = await stack.up({ refresh: true });
         assert.deepEqual(changesOf(await stack.preview()), {});
         assert.doesNotMatch(again.stdout, /Waiting up to/);

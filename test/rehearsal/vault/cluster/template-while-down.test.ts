@@ -15,6 +15,7 @@ import { REGION } from "../../../../tools/services/aws/moto-calls";
 import { findOpenBao } from "../../../../tools/services/vault/programs";
 import { awsStacks } from "../../../support/aws/aws-stacks";
 import { certified, makeTiers } from "../../../support/pki/tiers";
+import { withEnvironment } from "../../../support/shared/environment";
 import { shellBlocks } from "../../../support/shared/pages";
 import { requireProviders } from "../../../support/shared/providers";
 import { installRelease } from "../../../support/shared/releases/released-package";
@@ -124,7 +125,7 @@ describe("a ProductionVault of an earlier release", function () {
         const pipeline = await openToday({}, { CI: "true" });
         assert.match(toldBy(await failureOf(pipeline.up())), /set `cluster\.upgrades\.snapshotFolder`/);
         assert.equal(refreshes.count(), 0);
-        await (await openToday()).up();
+        await (await openToday()).up({ refresh: true });
         assert.equal(refreshes.count(), 1);
         const [, file = "", ...others] = readdirSync(join(folder, "snapshots")).sort();
         assert.deepEqual(others, []);
@@ -136,7 +137,9 @@ describe("a ProductionVault of an earlier release", function () {
         await node.end();
         assert.match(toldBy(await failureOf((await openToday()).up())), /PORTCULLIS_SKIP_SNAPSHOT=main\b/);
         assert.equal(refreshes.count(), 0);
-        await (await openToday({}, { PORTCULLIS_SKIP_SNAPSHOT: "main" })).up();
+        // The failed update demands a refresh, which needs Vault.
+        const { up } = await openToday({}, { PORTCULLIS_SKIP_SNAPSHOT: "main" });
+        await withEnvironment({ PORTCULLIS_WITHOUT_STATE: "1" }, () => up());
         assert.equal(refreshes.count(), 1);
     });
 

@@ -38,7 +38,8 @@ export function deployPki() {
             return vaultPkiProgram(target, { ...args, ...given }, options)();
         },
     });
-    const deploy = async (changes?: Changes) => (last = await stack.up(withArgs(changes)));
+    const deploy = async (changes?: Changes, refresh = false) =>
+        (last = await stack.up({ ...withArgs(changes), refresh }));
     /** Returns an output of the last `deploy`. */
     const readOutput = (name: string) => outputOf(last.outputs, name);
     const signRequest = async (by = tiers.intermediate) => ({

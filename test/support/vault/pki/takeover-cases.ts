@@ -68,9 +68,9 @@ export function addTakeoverCases(pki: DeployedPki): void {
     });
 
     it("goes on from an update that created an AppRole and could not record it", async () => {
-        await forgetAllBut((urn) => !/::pki-(snapshot|snapshot-secret-id|access)$/.test(urn));
+        await forgetAllBut((urn) => !/::pki-(snapshot|snapshot-secret-id|access|anchor)$/.test(urn));
         const roleId = readOutput("snapshotRoleId");
-        await deploy();
+        await deploy({}, true);
         assert.equal(readOutput("snapshotRoleId"), roleId);
         await pki.api.signIn(roleId, readOutput("snapshotToken"));
     });
