@@ -20,7 +20,6 @@ import { listRunCertificates } from "../run-state";
 import { getComponentRun, initComponentRun } from "./component-run";
 import { readHints } from "./hints";
 import { findGenerationPem } from "./saved-outputs";
-import { toWarnings, type Message } from "../../shared/access/result";
 import { ignoreIf } from "../../shared/errors";
 import { nameArgument } from "../../shared/text/naming";
 import { readCasByFingerprint } from "../rule/rule-calls";
@@ -49,8 +48,10 @@ export const authorityGeneration: ResourceType<
         const isNew = Object.keys(oldInputs).length === 0;
         const savedPem = isNew && savedOutputs ? findGenerationPem(savedOutputs, hints.part) : undefined;
         const successorPem = savedOutputs && findGenerationPem(savedOutputs, String(Number(hints.part) + 1));
-        if (isNew && hints.isIssuing !== true && savedPem === undefined && successorPem !== undefined)
-            context.log?.(formatReturnWarning(hints.part, result.inputs.privateKeyFile !== undefined));
+        const isReturning = isNew && savedPem === undefined && successorPem !== undefined;
+        // A key file outlives its generation, and would be used again. Without one, the generation gets a new key.
+        if (isReturning && hints.isIssuing !== true && result.inputs.privateKeyFile !== undefined)
+            return { ...result, failures: [returningKeyFailure(hints.part)] };
         const lostPem = savedPem && (await isOnAccount(savedPem, context)) ? savedPem : undefined;
         const recoveredPem = typeof oldInputs.recoveredPem === "string" ? oldInputs.recoveredPem : lostPem;
         if (recoveredPem === undefined) return result;
@@ -92,14 +93,9 @@ async function isOnAccount(pem: string, context: Context<OutscaleApi>): Promise<
     return isUploaded ?? true;
 }
 
-/** A key file outlives its generation, and is used again if that generation returns. */
-function formatReturnWarning(generation: string, hasKeyFile: boolean): Message {
-    const effect = hasKeyFile
-        ? "If its key file still exists, that key and its certificates work again, even if they have leaked."
-        : "That generation gets a new key, so its earlier certificates stay refused.";
-    return toWarnings([
-        `This change brings back generation ${generation} of the CA. ${effect} To prevent this, set ${nameArgument("authority.keepPrevious", "false")} until you raise ${nameArgument("authority.generation")}.`,
-    ]);
+function returningKeyFailure(generation: string): CheckFailure {
+    const reason = `This change would bring back generation ${generation} of the CA from its key file. Its certificates would work again, even if they have leaked. Set ${nameArgument("authority.keepPrevious", "false")} until you raise ${nameArgument("authority.generation")}.`;
+    return { property: "authority", reason };
 }
 
 function lostKeyFailure(generationNumber: number): CheckFailure {

@@ -60,7 +60,7 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
             "authority.validity": [{}, made({ validity: "7300d" }), "with certificates that last 7300d"],
             "authority.{generation,keepPrevious}": [
                 made({ generation: 2, keepPrevious: false, privateKeyFile: KEY_FILE }),
-                made({ generation: 2, privateKeyFile: KEY_FILE }),
+                made({ generation: 1, privateKeyFile: KEY_FILE }),
                 "generation 1 of the CA",
             ],
             "authority.privateKeyFile.{path,passphraseVariable}": [

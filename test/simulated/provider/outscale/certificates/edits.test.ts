@@ -32,24 +32,31 @@ it("refuses to replace every client at once, until that is confirmed", async () 
     expect([account.admits(old), account.admits(account.take("build"))]).toEqual([false, true]);
 });
 
-it.each([
-    ["the state", {}, "earlier certificates stay refused", false],
-    [
-        "a file",
-        { privateKeyFile: { path: "key-{generation}.pem", passphraseVariable: "KEY_PASSPHRASE" } },
-        "work again",
-        true,
-    ],
-])("warns when a removed authority returns, whose key was in %s", async (_place, key, effect, isAdmitted) => {
+/** Replaces the first CA, and removes it. Returns a certificate of it, and the arguments without `keepPrevious`. */
+async function removeFirstAuthority(key: object) {
     const account = await deployAccount({ authority: { ...EC, ...key } });
     const old = account.take("ci");
     const authority = { ...EC, ...key, generation: 2 };
-    expect(await account.deploy({ authority })).not.toContain("brings back");
+    await account.deploy({ authority });
     await account.deploy({ authority: { ...authority, keepPrevious: false }, inUse: account.listSerials() });
-    for (const text of [(await account.preview({ authority })).printed, await account.deploy({ authority })])
-        expect(text).toMatch(new RegExp(`warning: This change brings back generation 1 .*${effect}`));
-    expect(account.admits(old)).toBe(isAdmitted);
-    await account.deploy({ authority: { ...authority, keepPrevious: false } });
+    return { account, old, authority };
+}
+
+it("refuses to bring back a removed authority from its key file, but not the next rotation", async () => {
+    const privateKeyFile = { path: "key-{generation}.pem", passphraseVariable: "KEY_PASSPHRASE" };
+    const { account, old, authority } = await removeFirstAuthority({ privateKeyFile });
+    const current = account.take("ci");
+    const refusal = /would bring back generation 1 [^]*`authority.keepPrevious: false`/;
+    await expect(account.preview({ authority })).rejects.toThrow(refusal);
+    await expect(account.deploy({ authority })).rejects.toThrow(refusal);
+    expect([account.admits(old), account.admits(current)]).toEqual([false, true]);
+    await account.deploy({ authority: { ...authority, generation: 3 } });
+    expect([account.admits(old), account.admits(current)]).toEqual([false, true]);
+});
+
+it("gives a removed authority whose key was in the state a new key when it returns", async () => {
+    const { account, old, authority } = await removeFirstAuthority({});
+    await account.deploy({ authority });
     expect(account.admits(old)).toBe(false);
 });
 
