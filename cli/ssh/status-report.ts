@@ -1,4 +1,5 @@
 /** Builds the `portcullis ssh status` report on a key's rotation across workers (the machines that accept the key). */
+import { locatePage } from "../../provider/shared/manual";
 import { computeSshFingerprint } from "../../provider/ssh/public-key";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { KeyRecord, WorkerRecord } from "../../workloads/ssh/workers/records";
@@ -52,6 +53,8 @@ export interface StatusInputs {
     /** The public key that the secret currently contains. */
     readonly publicKey: string;
     readonly workers: readonly WorkerRecord[];
+    /** The IDs of former workers that have lost the tag. */
+    readonly untagged?: readonly string[];
     readonly keys: readonly KeyRecord[];
     readonly tag?: WorkerTag | undefined;
     readonly rotation: RotationState | undefined;
@@ -98,6 +101,10 @@ export function buildStatusReport(inputs: StatusInputs, now: Date): StatusReport
     const problems = workers.length === 0 ? ["No workers are known."] : [];
     for (const { id, reason } of quarantined)
         problems.push(`${id} is quarantined: ${reason ?? "reason unknown."}`);
+    for (const id of inputs.untagged ?? [])
+        problems.push(
+            `${id} has lost the workers' tag, so its ${keyNoun}s cannot be replaced or removed. Tag it again, terminate it, or follow "Take a machine out" in ${locatePage("docs/operate/ssh.md")}.`,
+        );
     for (const { id } of unverified)
         problems.push(
             `No test login to ${id} has succeeded with the current ${keyNoun}. The next reconciliation tries again.`,

@@ -12,13 +12,13 @@ const EXIT_NEEDS_ATTENTION = 2;
  */
 export async function runStatus(keySourceId: string, flags: SshFlags): Promise<void> {
     // `workers` are the machines that accept the key. `keys` are the records of the current and earlier keys.
-    const { keySource, workers, keys, tag, currentKey } = await openCluster(keySourceId, flags);
+    const { keySource, workers, untagged, keys, tag, currentKey } = await openCluster(keySourceId, flags);
     const { publicKey, certificates } = currentKey();
     // If logins use certificates, `keys` lists certificate authorities instead of login keys.
     const hasAuthorities = certificates !== undefined;
     const rotation = await keySource.readRotation();
     const report = buildStatusReport(
-        { secret: keySourceId, publicKey, workers, keys, tag, rotation, hasAuthorities },
+        { secret: keySourceId, publicKey, workers, untagged, keys, tag, rotation, hasAuthorities },
         new Date(),
     );
     if (flags.json === true) printJson(report);

@@ -8,6 +8,8 @@ import { hasLoginSince } from "../../../workloads/ssh/workers/worker-state";
 export interface LiveWorkers {
     readonly workers: readonly WorkerRecord[];
     readonly terminated: readonly string[];
+    /** Instances that have lost the workers' tag, and keep the keys that they had. */
+    readonly untagged: readonly string[];
     /** Stopped Auto Scaling instances, such as those in a warm pool. They get the key when they start. */
     readonly stoppedByAutoScaling: readonly string[];
 }
@@ -24,6 +26,7 @@ export function findLiveWorkers(
     const unmatchedInstances = new Map(instances.map((instance) => [instance.InstanceId ?? "", instance]));
     const workers: WorkerRecord[] = [];
     const terminated: string[] = [];
+    const untagged: string[] = [];
     const stoppedByAutoScaling: string[] = [];
     for (const record of records) {
         const { id, since: statusSince, seen: lastLoginByKey } = record;
@@ -37,6 +40,7 @@ export function findLiveWorkers(
             if (isRecent || !id.startsWith("i-")) workers.push(record);
             else terminated.push(id);
         } else if (isTerminated(instance)) terminated.push(id);
+        else if (record.isUntagged === true) untagged.push(id);
         else if (isUp(instance)) workers.push(reconcileRunning(record, instance, now));
         else if (instance.Tags?.some(({ Key }) => Key === "aws:autoscaling:groupName") === true)
             stoppedByAutoScaling.push(id);
@@ -48,7 +52,7 @@ export function findLiveWorkers(
         const reason = "It has the workers' tag, but has not been given the key yet.";
         workers.push(reconcileRunning({ id, status: "quarantined", since, reason, seen: {} }, instance, now));
     }
-    return { workers, terminated, stoppedByAutoScaling };
+    return { workers, terminated, untagged, stoppedByAutoScaling };
 }
 
 function isUp({ State }: Instance): boolean {

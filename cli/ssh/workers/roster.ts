@@ -18,6 +18,7 @@ import { readWorkerRecords } from "./worker-records";
 export interface Roster {
     /** Sorted by ID. Includes starting workers, and excludes terminated ones. */
     readonly workers: readonly WorkerRecord[];
+    readonly untagged: LiveWorkers["untagged"];
     readonly keys: readonly KeyRecord[];
     readonly tag: FleetRecord["tag"] | undefined;
     /** Asks EC2 whether a worker has been terminated since it was listed. False if EC2 cannot be queried. */
@@ -43,7 +44,12 @@ export async function openRoster(tableName: string, region: string | undefined):
     const live = fleet && (await listLiveWorkers({ ...records, fleet }, region).catch(reportFailure));
     reportExcluded("terminated", live?.terminated);
     reportExcluded("stopped by Auto Scaling", live?.stoppedByAutoScaling);
-    const workers = (live?.workers ?? records.workers).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    const untagged =
+        live?.untagged ?? records.workers.flatMap(({ id, isUntagged }) => (isUntagged ? id : []));
+    reportExcluded("lost the tag", untagged);
+    const workers = (live?.workers ?? records.workers)
+        .filter(({ isUntagged }) => !isUntagged)
+        .toSorted((a, b) => (a.id < b.id ? -1 : 1));
     const ids = workers.map(({ id }) => id);
     const ec2 = connectToEc2(region);
     const listTerminatedIds = shareInFlight(async () =>
@@ -51,6 +57,7 @@ export async function openRoster(tableName: string, region: string | undefined):
     );
     return {
         workers,
+        untagged,
         keys: records.keys,
         tag: fleet?.tag,
         isTerminatedNow: async ({ id }) => live !== undefined && (await listTerminatedIds()).includes(id),

@@ -118,7 +118,8 @@ export function runFunction(place: Place, event: FunctionEvent, strike: Strike):
         },
         fleet: {
             listMachines: () => call("machines", () => machines.list()),
-            hasAny: (_tag, ids) => call("hasAny", () => ids.some((id) => machines.get(id) !== undefined)),
+            listExisting: (ids) =>
+                call("listExisting", () => ids.filter((id) => machines.get(id) !== undefined)),
             send: (ids, order) =>
                 call(`send ${ids.join()} +${order.add.length} -${order.remove.length}`, () => {
                     const known = [...records.values()].flatMap((record) =>

@@ -47,6 +47,8 @@ export interface VirtualVersion {
 
 export class RotationWorld {
     public readonly workers = new Map<string, VirtualWorker>();
+    /** The IDs of instances that exist without the workers' tag. */
+    public readonly untagged = new Set<string>();
     public readonly versions = new Map<string, VirtualVersion>();
     public readonly records = new Map<string, WorkerRecord | KeyRecord>();
     public fleet: FleetRecord | undefined;
@@ -227,7 +229,10 @@ export class RotationWorld {
                         isOnline: isOnline && state === "running",
                     })),
                 ),
-            hasAny: (_tag, ids) => this.#call("hasAny", () => ids.some((id) => this.workers.has(id))),
+            listExisting: (ids, tag) =>
+                this.#call("listExisting", () =>
+                    ids.filter((id) => this.workers.has(id) || (tag === undefined && this.untagged.has(id))),
+                ),
             send: (ids, order) =>
                 this.#call("send", () => {
                     if (ids.length === 0 || ids.length > 50) throw new Error(`${ids.length} machines`);

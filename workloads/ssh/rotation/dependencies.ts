@@ -55,8 +55,8 @@ export interface SecretState {
 /** The worker machines, accessed through EC2 and SSM. */
 export interface Fleet {
     listMachines(tag: WorkerTag): Promise<readonly Machine[]>;
-    /** Checks whether any of these instances has the tag and is not terminated. Makes one EC2 call per 100 IDs. */
-    hasAny(tag: WorkerTag, ids: readonly string[]): Promise<boolean>;
+    /** Returns those of the instances that are not terminated, and have any given tag. One EC2 call per 100 IDs. */
+    listExisting(ids: readonly string[], tag?: WorkerTag): Promise<readonly string[]>;
     /** Sends a command to at most 50 machines. Returns the command's ID, or the reason why SSM rejected the command. */
     send(ids: readonly string[], request: CommandRequest): Promise<string | RefusedCommand>;
     /** Returns the command's current status and output on each machine. */

@@ -71,7 +71,7 @@ async function includesWorkers(
     if (newInstances.length === 0) return false;
     // A "tagged" event means that the instance has just received the workers' tag.
     if (newInstances.some(({ kind }) => kind === "tagged")) return true;
-    return deps.fleet.hasAny(tag, [...new Set(newInstances.map(({ id }) => id))]);
+    return (await deps.fleet.listExisting([...new Set(newInstances.map(({ id }) => id))], tag)).length > 0;
 }
 
 async function deleteWorkerRecords(

@@ -1,4 +1,5 @@
 /** Finishes stalled SSH key rotations and updates the keys on workers (the managed machines), on a schedule. */
+import type { WorkerRecord } from "../workers/records";
 import type { Records } from "../workers/registry";
 import { awaitAll } from "../lambda/concurrency";
 import { findStrandedWorkers } from "./empty-tag";
@@ -105,12 +106,34 @@ export async function pruneRecords(context: RotationContext): Promise<void> {
     const { deps, machines, workers, keys } = context;
     // A worker is stranded if the worker tag changed to one that no machine has, probably a typo. Keep its record.
     const existingIds = new Set([...machines, ...findStrandedWorkers(context)].map(({ id }) => id));
-    const goneIds = [...workers.keys()].filter((id) => !existingIds.has(id));
-    for (const id of goneIds) workers.delete(id);
+    const unlisted = [...workers.values()].filter(({ id }) => !existingIds.has(id));
+    const untaggedIds = await markUntagged(context, unlisted);
+    const goneIds = unlisted.map(({ id }) => id).filter((id) => !untaggedIds.includes(id));
+    for (const { id } of unlisted) workers.delete(id);
     const installedKeys = new Set([...workers.values()].flatMap((worker) => worker.keys ?? []));
     const obsoleteKeys = keys.records.filter(
         (record) => hasExpired(context, record) && !installedKeys.has(record.publicKey),
     );
     await awaitAll([...goneIds, ...obsoleteKeys.map(({ id }) => id)].map((id) => deps.registry.remove(id)));
     for (const worker of goneIds) deps.log({ event: "worker-gone", worker });
+}
+
+/** Marks the instances that have lost the tag and still have keys, so that `status` reports them. Returns their IDs. */
+async function markUntagged(
+    context: RotationContext,
+    unlisted: readonly WorkerRecord[],
+): Promise<readonly string[]> {
+    const { deps, settings } = context;
+    // A record with another document is of a previous tag, whose keys the deployment removes.
+    const holders = unlisted.filter(
+        ({ id, keys = [], document = settings.document }) =>
+            id.startsWith("i-") && keys.length > 0 && document === settings.document,
+    );
+    if (holders.length === 0) return [];
+    const ids = await deps.fleet.listExisting(holders.map(({ id }) => id));
+    const [since, reason] = [deps.now().toISOString(), "It has lost the workers' tag."];
+    const mark = { status: "quarantined", since, reason, seen: {}, isUntagged: true } as const;
+    const unmarked = holders.filter(({ id, isUntagged }) => ids.includes(id) && isUntagged !== true);
+    await awaitAll(unmarked.map(({ id, keys }) => saveWorker(context, { id, keys, ...mark })));
+    return ids;
 }

@@ -37,6 +37,8 @@ export const workerSchema = z.object({
     document: z.string().optional(),
     /** Why an ended key could not be removed. Absent once the worker has none. It does not affect `status`. */
     removalFailure: z.string().optional(),
+    /** Set if the instance has lost the workers' tag. The function may then send it no command, so its keys stay. */
+    isUntagged: z.boolean().optional(),
 });
 
 export interface WorkerRecord extends Readonly<Omit<z.output<typeof workerSchema>, "status">> {

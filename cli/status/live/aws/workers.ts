@@ -70,8 +70,8 @@ async function checkWorkers(children: readonly ExportedResource[], context: Prob
         const text = "The table does not have the workers' tag, so EC2 cannot be asked for them.";
         return { state: "unknown", text, remedy: "Run `pulumi up`, and wait for the next reconciliation." };
     }
-    const { workers } = await listLiveWorkers({ ...records, fleet }, aws.region);
-    const inputs = { secret: "", publicKey, workers, keys, ...key };
+    const { workers, untagged } = await listLiveWorkers({ ...records, fleet }, aws.region);
+    const inputs = { secret: "", publicKey, workers, untagged, keys, ...key };
     const { problems, isRemovalPending } = buildStatusReport(inputs, context.now);
     if (problems.length > 0) return { state: "attention", text: joinSentences(problems), remedy };
     const readyCount = workers.filter(({ status }) => status === "ready").length;

@@ -45,6 +45,7 @@ test("exits with 2 if one worker's host key is refused, and works only on the ot
     // The runner uses nothing else of a cluster or a session.
     const cluster = {
         workers,
+        untagged: [],
         isTerminatedNow: () => Promise.resolve(false),
         logIn: ({ id }: { id: string }) =>
             id === "i-1"

@@ -75,6 +75,12 @@ describe("buildStatusReport", () => {
         expect(buildStatusReport({ ...well, ...but }, NOW).problems).toEqual(problems);
     });
 
+    it("names an instance that has lost the tag", () => {
+        expect(buildStatusReport({ ...well, untagged: ["i-9"] }, NOW).problems).toEqual([
+            expect.stringMatching(/^i-9 has lost the workers' tag, so its keys cannot be replaced/),
+        ]);
+    });
+
     it("takes the key before for none that is to come, although nobody has recorded its end yet", () => {
         const before = { ...pending, currentSince: "2026-01-01T00:00:00.000Z" };
         const { keys, problems } = buildStatusReport({ ...well, keys: [before, current] }, NOW);

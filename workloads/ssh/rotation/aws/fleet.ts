@@ -73,8 +73,9 @@ export function createAwsFleet({ address }: Pick<RotationSettings, "address">): 
             // Deduplicate: a machine can appear on two pages if the list changes between calls.
             return [...new Map(machines.map((machine) => [machine.id, machine])).values()];
         },
-        async hasAny(tag, ids) {
-            return (await ec2.listByIds(ids, tag)).some((instance) => !isTerminated(instance));
+        async listExisting(ids, tag) {
+            const instances = (await ec2.listByIds(ids, tag)).filter((instance) => !isTerminated(instance));
+            return instances.flatMap(({ InstanceId }) => InstanceId ?? []);
         },
         async send(ids, request) {
             try {

@@ -37,6 +37,17 @@ test("leaves out terminated workers, also once EC2 no longer lists them", () => 
     expect(workers.map(({ id }) => id)).toEqual(["mi-4", "i-5"]);
 });
 
+test("lists an instance that has lost the tag apart from the workers, until it is terminated", () => {
+    const records = ["i-1", "i-2", "i-3"].map((id) => ({ ...createRecord(id), isUntagged: true }));
+    const states = ["running", "stopped", "terminated"] as const;
+    const instances = states.map((state, index) => createInstance(`i-${index + 1}`, state));
+    expect(findLiveWorkers(records, instances, NOW)).toMatchObject({
+        workers: [],
+        untagged: ["i-1", "i-2"],
+        terminated: ["i-3"],
+    });
+});
+
 test("leaves out a warm pool, but not a worker that somebody has stopped", () => {
     const pooled = createInstance("i-1", "stopped", {
         Tags: [{ Key: "aws:autoscaling:groupName", Value: "a" }],

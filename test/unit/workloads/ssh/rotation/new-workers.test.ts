@@ -58,7 +58,7 @@ test("makes two calls for the instances of other fleets, and reads no secret", a
     const world = await createRotatedWorld();
     const start = world.time;
     await world.send(queued(stateChange("i-a", "running"), stateChange("i-b", "terminated")));
-    expect([world.calls, world.time]).toEqual([["list", "hasAny"], start]);
+    expect([world.calls, world.time]).toEqual([["list", "listExisting"], start]);
 });
 
 test("tries again while sshd is not up yet", async () => {
