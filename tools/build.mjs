@@ -38,7 +38,7 @@ const sourceFolders = [
     "generated",
 ];
 
-const nodeOptions = { format: "cjs", platform: "node", target: "node20" };
+const nodeOptions = { format: "cjs", platform: "node", target: "node26" };
 
 /** Lists the files with this extension in the source folders. */
 function listSources(extension) {

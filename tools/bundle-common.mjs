@@ -47,7 +47,8 @@ export async function bundleProgram(entry, outfile, options = {}) {
         plugins: [dropZodLocales, treeShakeZod],
         format: "cjs",
         platform: "node",
-        target: "node20",
+        // These programs run in Lambda, in a job's image or on an offline machine, whose Node may be older than ours.
+        target: "node22",
         sourcemap: false,
         legalComments: "none",
         ...options,

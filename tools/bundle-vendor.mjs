@@ -127,7 +127,7 @@ export async function bundleVendor(sourceFiles) {
             },
         ],
         platform: "node",
-        target: "node20",
+        target: "node26",
         legalComments: "none",
     });
     for (const { path, text } of outputFiles) {
@@ -136,7 +136,7 @@ export async function bundleVendor(sourceFiles) {
         const { code } = await transform(text, {
             format: "cjs",
             platform: "node",
-            target: "node20",
+            target: "node26",
             minify: true,
             // `import()` would see no named exports in the CommonJS output.
             supported: { "dynamic-import": false },

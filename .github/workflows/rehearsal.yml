@@ -52,17 +52,12 @@ jobs:
             pulumi version && npm pkg get devDependencies.@pulumi/pulumi &&
             PORTCULLIS_NO_SKIPS=1 npm run check -- gates
           cache: latest-pulumi
-          node: 24
 
   readme:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { os: ubuntu-24.04, node: 20 }
-          - { os: ubuntu-24.04, node: 22 }
-          - { os: ubuntu-24.04, node: 24 }
-          - { os: macos-15, node: 24 }
+        os: [ubuntu-24.04, macos-15]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -71,7 +66,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci && npm run quickstart
       - run: npm test
@@ -85,7 +80,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci && npm run build
       - name: Audit the bundled libraries

@@ -34,7 +34,7 @@ export async function runFleetInWorker(
         // The worker's child processes must not inherit this variable.
         delete process.env.PORTCULLIS_FLEET_WORKER;
         await runOperation(operation, file, flags).finally(() => {
-            process.disconnect();
+            process.disconnect?.();
         });
         return;
     }

@@ -77,7 +77,7 @@ function registerQuorumKey(
     const publicFile = join(folder, `${username}.pub`);
     const tokenFile = join(folder, `${username}.token`);
     writeFileSync(keyFile, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
-    const pem = publicKey.export({ type: "spki", format: "pem" }).toString();
+    const pem = publicKey.export({ type: "spki", format: "pem" });
     writeFileSync(publicFile, pem);
     const run = (command: string, ...flags: string[]) =>
         runCommandsAs(folder, password, username, [...command.split(" "), ...flags]);

@@ -77,6 +77,6 @@ export async function makeTlsIdentity(host: string, service: string): Promise<Tl
     return {
         caPem: `${ca.toString("pem")}\n`,
         certificatePem: `${certificate.toString("pem")}\n`,
-        keyPem: KeyObject.from(serverKeys.privateKey).export({ type: "pkcs8", format: "pem" }).toString(),
+        keyPem: KeyObject.from(serverKeys.privateKey).export({ type: "pkcs8", format: "pem" }),
     };
 }

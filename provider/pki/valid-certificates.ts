@@ -49,11 +49,9 @@ export function shortenSerial(serialNumber: string): string {
 /** Checks whether `inUse` names a certificate, by its serial number or its end, in any case, with or without colons. */
 export function isConfirmed(serialNumber: string, inUse: readonly string[]): boolean {
     const serial = serialNumber.toUpperCase();
-    return (
-        inUse
-            .map((text) => text.replaceAll(/[\s:]/g, "").toUpperCase())
-            // OpenSSL prints these prefixes.
-            .map((text) => text.replace(/^(?:SERIAL=|0X)/, ""))
-            .some((text) => text === serial || (text.length >= SHORT_SERIAL_LENGTH && serial.endsWith(text)))
-    );
+    return inUse
+        .map((text) => text.replaceAll(/[\s:]/g, "").toUpperCase())
+        // OpenSSL prints these prefixes.
+        .map((text) => text.replace(/^(?:SERIAL=|0X)/, ""))
+        .some((text) => text === serial || (text.length >= SHORT_SERIAL_LENGTH && serial.endsWith(text)));
 }

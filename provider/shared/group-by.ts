@@ -1,18 +1,12 @@
-/** Groups, sorts and maps lists and records, as far as Node 20 cannot do that by itself. */
+/** Groups, sorts and maps lists and records. */
 
 /** Keeps the order in which the keys first appear. */
 export function groupBy<T, Key>(
     items: readonly T[],
     getKey: (item: T) => Key,
 ): ReadonlyMap<Key, readonly [T, ...T[]]> {
-    const groups = new Map<Key, [T, ...T[]]>();
-    for (const item of items) {
-        const key = getKey(item);
-        const group = groups.get(key);
-        if (group === undefined) groups.set(key, [item]);
-        else group.push(item);
-    }
-    return groups;
+    // The cast is safe: a key is there only because an item has it.
+    return Map.groupBy(items, getKey) as Map<Key, [T, ...T[]]>;
 }
 
 /** Compares the keys by code unit, so that the order is the same in every locale. */

@@ -1,5 +1,5 @@
 /** Parses SSH public keys into KeyObjects of node:crypto: Ed25519, ECDSA, RSA, and FIDO security keys. */
-import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPublicKey, type KeyObject, type webcrypto } from "node:crypto";
 import { memoize } from "../shared/memo";
 import { WireReader } from "./wire";
 
@@ -72,7 +72,7 @@ function readEcdsaKey(expectedCurve: string, reader: WireReader): KeyObject {
     return fromJwk({ kty: "EC", crv: curve.name, x: toBase64Url(x), y: toBase64Url(y) });
 }
 
-function fromJwk(key: JsonWebKey): KeyObject {
+function fromJwk(key: webcrypto.JsonWebKey): KeyObject {
     return createPublicKey({ key, format: "jwk" });
 }
 

@@ -1,11 +1,10 @@
 /** Implements `npm test` and `npm run check`: sets up, runs the tools, jest and mocha, and sums their counts. */
 import { readdirSync } from "node:fs";
 import { availableParallelism, constants, totalmem } from "node:os";
-import { delimiter, dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { formatElapsed } from "../progress";
 import { OLDER_PULUMI } from "../pulumi/install/version";
 import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
-import { fetchNodeRelease, NODE_24 } from "../services/shared/node-release";
 import { REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, failSkips, sumCounts, type Counts } from "./counts";
 import {
@@ -54,12 +53,11 @@ async function runCheck(plan: Plan): Promise<Counts> {
     if (setup.failed.length > 0) return setup;
 
     const tools = TOOLS.filter(([step]) => steps.includes(step));
-    const environment = steps.includes("node24") ? await prepareNode24() : {};
     const unitTests = tests.filter((path) => isInSuite(path, "unit"));
     const simulated = tests.filter((path) => isInSuite(path, "simulated"));
     const counts = await Promise.all([
         ...tools.map(([step, command]) => runCommand(step, command)),
-        runJest({ ...describeRun("simulated deployments", simulated), environment }),
+        runJest(describeRun("simulated deployments", simulated)),
     ]);
     counts.push(await runJest(describeRun("unit tests", unitTests)));
 
@@ -68,10 +66,8 @@ async function runCheck(plan: Plan): Promise<Counts> {
         "working tests",
         others.filter((path) => !isMostlyWaiting(path)),
     );
-    // The waiting files stay on this Node, so that the real engine runs the package on both.
     const waiting = describeRun("waiting tests", others.filter(isMostlyWaiting), 2 * CORES);
-    const runs = [{ ...working, environment }, waiting];
-    return sumCounts([...counts, ...(await Promise.all(runs.map(runMocha)))]);
+    return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
 }
 
 /** Runs one part for each capability. Each has its own setup and verdict, and a failed one does not stop the others. */
@@ -101,15 +97,14 @@ async function runRehearsalPart(part: Plan): Promise<Counts> {
     const setup = await installPrograms(selectPrograms(part));
     if (setup.failed.length > 0) return setup;
     const name = `rehearsal ${part.capabilities.join(" ")}`;
-    const { onNode24, withSeed, onOlderPulumi } = selectRepeats(part.candidates);
-    const unitTests = describeRun(`${name}, unit tests on Node 24`, onNode24);
+    const { inJestWithSeed, withSeed, onOlderPulumi } = selectRepeats(part.candidates);
     const older = describeRun(
         `${name}, Pulumi ${OLDER_PULUMI.version}`,
         sortLongestFirst(onOlderPulumi),
         2 * CORES,
     );
     return sumCounts([
-        await runJest({ ...unitTests, environment: await prepareNode24() }),
+        await runJest(describeRun(`${name}, random unit tests`, inJestWithSeed)),
         await runMocha(describeRun(name, sortLongestFirst([...part.tests, ...withSeed]), 2 * CORES)),
         await runMocha({ ...older, environment: { PORTCULLIS_OLDER_PULUMI: "1" } }),
     ]);
@@ -128,16 +123,6 @@ function describeRun(name: string, files: readonly string[], workers = CORES): T
 
 function isJestTest(path: string): boolean {
     return isInSuite(path, "unit", "simulated");
-}
-
-/** Returns the variables that run tests on Node 24. Its compile cache shortens each of the providers' many starts. */
-async function prepareNode24(): Promise<NodeJS.ProcessEnv> {
-    const release = await fetchNodeRelease(NODE_24);
-    if ("missing" in release) throw new Error(release.missing);
-    return {
-        PATH: [dirname(release.node), process.env.PATH].join(delimiter),
-        NODE_COMPILE_CACHE: resolve("node_modules/.cache/node"),
-    };
 }
 
 function formatCounts({ passed, failed, skipped }: Counts): string {
@@ -163,6 +148,8 @@ async function main([command = "", ...words]: readonly string[]): Promise<void> 
         console.log(HELP);
         return;
     }
+    // The compile cache shortens each of the providers' many starts.
+    process.env.NODE_COMPILE_CACHE ??= resolve("node_modules/.cache/node");
     process.on("exit", killAllDescendants);
     for (const signal of TERMINATION_SIGNALS)
         process.on(signal, () => process.exit(128 + constants.signals[signal]));

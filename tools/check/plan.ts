@@ -16,7 +16,7 @@ export type Capability = (typeof CAPABILITIES)[number];
 
 /** The folders of `test/` that CI runs. */
 const SUITES = ["unit", "simulated", "explore", "integration", "e2e"] as const;
-const CI_STEPS = ["setup", "format", "lint", "imports", "node24", ...SUITES] as const;
+const CI_STEPS = ["setup", "format", "lint", "imports", ...SUITES] as const;
 const STEPS = [...CI_STEPS, "gates", "rehearsal"] as const;
 export type Step = (typeof STEPS)[number];
 
@@ -105,10 +105,7 @@ export function createPlan(command: string, words: readonly string[], paths: rea
             (isInSuite(path, ...steps) || (steps.has("gates") && GATE_TESTS.includes(path))) &&
             !(words.includes(AFTER_TEST) && isInNpmTest(path)),
     );
-    if (
-        tests.length === 0 &&
-        ([...SUITES, "node24", "gates", "rehearsal"] as const).some((step) => steps.has(step))
-    )
+    if (tests.length === 0 && ([...SUITES, "gates", "rehearsal"] as const).some((step) => steps.has(step)))
         throw new UsageError(`No such tests: ${words.join(" ")}`);
     if (tests.some((path) => !isInSuite(path, "unit", "simulated", "explore"))) steps.add("setup");
     return { steps: [...steps], capabilities, candidates, tests };

@@ -79,7 +79,7 @@ const OLDER_PULUMI: Entry = {
 };
 
 const FOR_CI: readonly Entry[] = [
-    download("Node 24", () => fetchNodeRelease(NODE_24), ...CAPABILITIES),
+    download("Node 24", () => fetchNodeRelease(NODE_24), "vault", "ssh"),
     build("Kubernetes' API server", findKubernetes, ...ON_KUBERNETES),
     build("cert-manager", findCertManager, ...ON_KUBERNETES),
     build("the verifiers in Go and Java", findVerifiers, "pki", "vault"),

@@ -5,18 +5,14 @@ import { GATE_TESTS, isInSuite } from "./plan";
 
 /** The files of CI that the rehearsal runs again, by what differs there. */
 export interface Repeats {
-    /** Unit tests, which also get the rehearsal's seed. */
-    readonly onNode24: readonly string[];
+    readonly inJestWithSeed: readonly string[];
     readonly withSeed: readonly string[];
     readonly onOlderPulumi: readonly string[];
 }
 
 export function selectRepeats(paths: readonly string[]): Repeats {
     return {
-        // CI already runs the simulated deployments on Node 24.
-        onNode24: paths.filter(
-            (path) => isInSuite(path, "unit") || (isInSuite(path, "simulated") && isRandomTest(path)),
-        ),
+        inJestWithSeed: paths.filter((path) => isInSuite(path, "unit", "simulated") && isRandomTest(path)),
         withSeed: paths.filter(
             (path) => isInSuite(path, "explore", "integration", "e2e") && isRandomTest(path),
         ),

@@ -10,8 +10,6 @@ async function main(): Promise<void> {
     // The quickstarts' servers are local, so bypass any proxy for them.
     const { no_proxy: noProxy = process.env.NO_PROXY ?? "" } = process.env;
     process.env.no_proxy = process.env.NO_PROXY = `${noProxy},127.0.0.1,localhost`.replace(/^,/, "");
-    // On Node 20, the AWS SDK would print an eight-line upgrade notice.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = "true";
     // A request without a name is for the default quickstart, OUTSCALE. `keep` leaves the stack running afterwards, and
     // a "command" acts on such a stack.
     switch (request.kind) {

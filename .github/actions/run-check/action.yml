@@ -8,16 +8,13 @@ inputs:
   cache:
     description: The name of this job's cache.
     required: true
-  node:
-    description: The version of Node.
-    default: "20"
 
 runs:
   using: composite
   steps:
     - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
       with:
-        node-version: ${{ inputs.node }}
+        node-version: 26
         cache: npm
     - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
       with:

@@ -1,6 +1,6 @@
 /** Defines a request for AWS credentials, and derives the cache key from everything that affects the result. */
-import { sha256 } from "@noble/hashes/sha2";
-import { bytesToHex } from "@noble/hashes/utils";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex } from "@noble/hashes/utils.js";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 
 export interface SessionRequest {
@@ -30,5 +30,5 @@ export interface SessionKey {
 export function toSessionKey(request: SessionRequest): SessionKey {
     const text = canonicalJson(request);
     // Hash in JavaScript: loading `node:crypto` takes longer, and would slow down every run of the command.
-    return { text, name: bytesToHex(sha256(text)).slice(0, 32) };
+    return { text, name: bytesToHex(sha256(Buffer.from(text))).slice(0, 32) };
 }

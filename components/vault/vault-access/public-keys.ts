@@ -37,7 +37,7 @@ export function parseSigningKeys(text: string, property: string): readonly Signi
     if (keys.some(({ asymmetricKeyType: type }) => type !== "rsa" && type !== "ec"))
         throw invalidInput(property, "Kubernetes only signs with RSA and ECDSA keys.", REMEDY);
     return keys.map((key) => ({
-        pem: key.export({ type: "spki", format: "pem" }).toString().trim(),
+        pem: key.export({ type: "spki", format: "pem" }).trim(),
         id: createHash("sha256")
             .update(key.export({ type: "spki", format: "der" }))
             .digest("base64url"),

@@ -187,8 +187,13 @@ export function floorToSecond(time: Date): Date {
     return new Date(Math.floor(time.getTime() / 1000) * 1000);
 }
 
-/** Imports @peculiar/x509 lazily: loading it takes a third of a second, and most runs sign nothing. */
-export async function loadX509Library(): Promise<X509Library> {
-    await import("reflect-metadata");
-    return await import("@peculiar/x509");
+/**
+ * Loads @peculiar/x509 lazily: that takes a third of a second, and most runs sign nothing. Under tsx, `import()` would
+ * load a second copy beside the emulators', and two copies break each other.
+ */
+export function loadX509Library(): Promise<X509Library> {
+    /* oxlint-disable typescript/no-require-imports */
+    require("reflect-metadata");
+    // The cast is safe: it is the module's own type.
+    return Promise.resolve(require("@peculiar/x509") as X509Library);
 }

@@ -5,7 +5,7 @@ import { parseChildren, requireElement, TAG } from "./der";
 
 export function exportPublicKeyPem(key: KeyObject): string {
     const publicKey = key.type === "private" ? createPublicKey(key) : key;
-    return publicKey.export({ type: "spki", format: "pem" }).toString();
+    return publicKey.export({ type: "spki", format: "pem" });
 }
 
 /** Re-encodes an EC key with a named curve and an uncompressed point, as Go requires, by a round trip through JWK. */

@@ -169,4 +169,4 @@ function tryParseKey(pem: string, passphrase?: string): KeyObject | undefined {
 }
 
 /** Exports a key as PKCS#8 PEM. Cached, because a CA's key is normalised once for each client certificate. */
-const exportPkcs8 = memoizeWeak((key: KeyObject) => key.export({ type: "pkcs8", format: "pem" }).toString());
+const exportPkcs8 = memoizeWeak((key: KeyObject) => key.export({ type: "pkcs8", format: "pem" }));

@@ -74,8 +74,7 @@ export function readEnvironmentCas(environment: Environment = process.env): stri
 }
 
 /** Ends the remedy for a certificate from an unknown CA. */
-export const SYSTEM_STORE_HINT =
-    " If the CA is in the system's store, set NODE_USE_SYSTEM_CA=1 (Node 22.19, 24.6 or later).";
+export const SYSTEM_STORE_HINT = " If the CA is in the system's store, set NODE_USE_SYSTEM_CA=1.";
 
 /** Returns a sentence about each unusable bundle, with a leading space, to append to an error message. */
 export function describeSkippedBundles(environment: Environment = process.env): string {

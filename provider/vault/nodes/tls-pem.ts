@@ -34,7 +34,7 @@ export function normaliseNodePrivateKey(text: string): string {
     // `key` has been re-encoded as Go requires, and `pem` has not. Equal public keys show that `pem` already complied.
     const hasStandardEncoding = exportPublicKeyPem(createPrivateKey(pem)) === exportPublicKeyPem(key);
     if (hasStandardEncoding && differsOnlyInEmptyLines(text.replace(CURVE_BLOCK, ""), pem)) return text;
-    return key.export({ type: "pkcs8", format: "pem" }).toString();
+    return key.export({ type: "pkcs8", format: "pem" });
 }
 
 /** Returns the first unencrypted private key in `text` and its canonical PEM block, or undefined if there is none. */

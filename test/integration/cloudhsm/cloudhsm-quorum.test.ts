@@ -19,7 +19,7 @@ import { CLUSTER_ID, policyFor } from "../../support/cloudhsm/hsm-world";
 import { commandsIn, paste } from "../../support/cloudhsm/pasted";
 import { foundOrSkip } from "../../support/shared/skip";
 
-const pem = (key: KeyObject): string => key.export({ type: "spki", format: "pem" }).toString();
+const pem = (key: KeyObject): string => key.export({ type: "spki", format: "pem" });
 
 function contextOf(client: HsmAccess): Context<HsmAccess> {
     return {

@@ -128,7 +128,7 @@ describe("a session of the CloudHSM CLI", () => {
     it("registers the key of whoever is logged in, and has nothing signed but the HSMs' digest", async () => {
         cluster.change({ dialect: "reference" });
         const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2_048 });
-        const pem = publicKey.export({ type: "spki", format: "pem" }).toString();
+        const pem = publicKey.export({ type: "spki", format: "pem" });
         await within(async (session) => {
             const wrong = session.registerKey(pem, () => Promise.resolve(Buffer.alloc(256, 1)));
             await assert.rejects(wrong, refusal("ServiceError", "InvalidQuorumSignature"));

@@ -60,7 +60,7 @@ describe("the workflow for pull requests", () => {
         assert.deepEqual(
             lines.filter((line) => /docker run|npm/.test(line)),
             [
-                "docker run --detach --name program --workdir /project node:24 sleep infinity",
+                "docker run --detach --name program --workdir /project node:26 sleep infinity",
                 "docker exec program npm ci --ignore-scripts --allow-git=root",
             ],
         );

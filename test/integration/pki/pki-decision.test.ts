@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import "reflect-metadata";
 import { BasicConstraintsExtension } from "@peculiar/x509";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verifyClientCertificate } from "../../../provider/pki/x509/chain";
 import { cases } from "../../support/pki/client-chains";
 import { refusalByOpenssl, skip, start, stop } from "../../support/pki/openssl";
@@ -64,7 +64,7 @@ describe(`verifyClientCertificate and openssl${skip}`, function () {
         const onPurpose = /has no extendedKeyUsage|digitalSignature|itself a CA|not marked critical/;
         const seen = { trusted: 0, refused: 0 };
         await fc.assert(
-            fc.asyncProperty(some, some, fc.nat({ max: 5 }), async (ofAuthority, ofClient, chance) => {
+            fc.property(some, some, fc.nat({ max: 5 }), async (ofAuthority, ofClient, chance) => {
                 const ca = await authority({ extendedKeyUsage: null, ...ofAuthority }, keys[0].key);
                 const alice = await client(chance === 0 ? keys[1].key : ca.key, ofClient, keys[1].key);
                 const verdict = verifyClientCertificate(alice.pem, ca.pem, NOW);

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { after, before, describe, it } from "mocha";
 import { cliProfile, type CliProfileState } from "../../../provider/aws/profile/cli-profile";
 import {
@@ -133,7 +133,7 @@ describe("profiles of the AWS tools", function () {
             "C:\\Program Files\\nodejs\\node.exe",
             "\\\\host\\share\\main.js",
             "EXAMPLE\\ada",
-            ...fc.sample(fc.string({ unit, minLength: 1 }), { numRuns: 300, seed: 7 }),
+            ...(await fc.sample(fc.string({ unit, minLength: 1 }), { numRuns: 300, seed: 7 })),
         ].filter((word, index) => index < 3 || findWordProblem(word, "win32") === undefined);
         const split = [
             "import json, sys",
@@ -203,9 +203,12 @@ describe("profiles of the AWS tools", function () {
 
             it("gives the program any words that a line can have, one by one, and runs nothing else", async () => {
                 const unit = fc.constantFrom(...Array.from("aZ0éß_@%+=:,./~&?*()'- \\"));
-                const words = fc
-                    .sample(fc.string({ unit, minLength: 1, maxLength: 12 }), { numRuns: 300, seed: 7 })
-                    .filter((word) => findWordProblem(word) === undefined);
+                const words = (
+                    await fc.sample(fc.string({ unit, minLength: 1, maxLength: 12 }), {
+                        numRuns: 300,
+                        seed: 7,
+                    })
+                ).filter((word) => findWordProblem(word) === undefined);
                 assert.ok(words.length > 100, `${words.length} words`);
                 const line = formatCommandLine([...program, ...words, "end"]);
                 writeFileSync(path(), `[profile x]\ncredential_process = ${line}\nregion = r\n`);

@@ -1,6 +1,6 @@
 /** The comment of a pull request as GitHub's own parser renders it: nothing that somebody named becomes markup. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
 import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
@@ -129,8 +129,8 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
         ({ python } = foundOrSkip(this, await findPythonTool("cmarkgfm")));
     });
 
-    it("has no markup of anybody's text, and always tells the refusal", () => {
-        const samples = fc.sample(fc.tuple(awkward, awkward, awkward), 1_500);
+    it("has no markup of anybody's text, and always tells the refusal", async () => {
+        const samples = await fc.sample(fc.tuple(awkward, awkward, awkward), 1_500);
         const comments = samples.map(([name, reason, warning]) =>
             formatPreviewComment({
                 stack: "prod",

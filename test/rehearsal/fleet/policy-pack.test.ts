@@ -29,9 +29,10 @@ const PACK = resolve(__dirname, "..", "..", "..", "examples", "policy-pack");
 const policyPacks = [PACK];
 const DAY = 86_400_000;
 
-const keyPem = generateKeyPairSync("ec", { namedCurve: "P-256" })
-    .privateKey.export({ type: "pkcs8", format: "pem" })
-    .toString();
+const keyPem = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({
+    type: "pkcs8",
+    format: "pem",
+});
 
 /** A program that declares this and puts nothing out. */
 const declares = (declare: () => unknown): PulumiFn => {
@@ -207,9 +208,10 @@ describe("the policy pack on the real engine", function () {
             const federation = (role: string) => ({ saml: { metadata }, roles: { [role]: {} } });
             const approvers = ["ada", "bob", "eve"].map((username) => ({
                 username,
-                quorumKey: generateKeyPairSync("rsa", { modulusLength: 2048 })
-                    .publicKey.export({ type: "spki", format: "pem" })
-                    .toString(),
+                quorumKey: generateKeyPairSync("rsa", { modulusLength: 2048 }).publicKey.export({
+                    type: "spki",
+                    format: "pem",
+                }),
             }));
             const quorum = { approvers, approvals: { user: 2, quorum: 2 } };
             const program = declares(() => {

@@ -126,11 +126,7 @@ for (const hasOutage of [false, true])
                 passphrase: PASSPHRASE,
             });
             const name = new X509Certificate(pem).subject.replace("CN=", "");
-            const stolen = await currentAuthority(
-                name,
-                {},
-                key.export({ type: "pkcs8", format: "pem" }).toString(),
-            );
+            const stolen = await currentAuthority(name, {}, key.export({ type: "pkcs8", format: "pem" }));
             await assertAccessEnds({
                 ...common,
                 covers: "the state, or a CA's key file",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { after, before, describe, it } from "mocha";
 import { Declarations } from "../../../provider/engine/declarations";
 import { generatePrivateKey, normalisePrivateKey, type KeyAlgorithm } from "../../../provider/pki/x509/keys";
@@ -137,7 +137,10 @@ describe(`PKCS#12 files${skip}`, function () {
 
     it("are opened by Python's cryptography, whatever the password", async function () {
         const environment = foundOrSkip(this, await findPythonTool("cryptography"));
-        const passwords = fc.sample(fc.string({ unit: "grapheme-ascii", minLength: 12, maxLength: 128 }), 25);
+        const passwords = await fc.sample(
+            fc.string({ unit: "grapheme-ascii", minLength: 12, maxLength: 128 }),
+            25,
+        );
         const [{ contents } = assert.fail()] = bundles;
         const others = await Promise.all(
             passwords.flatMap((password) =>
@@ -235,7 +238,7 @@ describe(`PKCS#12 files${skip}`, function () {
             iterations: fc.integer({ min: 1, max: 50 }),
         });
         await fc.assert(
-            fc.asyncProperty(derivation, async (given) => {
+            fc.property(derivation, async (given) => {
                 const secret = Buffer.concat([
                     Buffer.from(given.password, "utf16le").swap16(),
                     Buffer.alloc(2),

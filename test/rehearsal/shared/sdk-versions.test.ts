@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { describe, it } from "mocha";
 import { findSdk, SDK_VERSIONS } from "../../../tools/pulumi/install/sdk-versions";
 import { runProgram } from "../../../tools/pulumi/processes";
-import { fetchNodeRelease, NODE_22 } from "../../../tools/services/shared/node-release";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const FOLDER = "./test/support/shared/sdk";
@@ -23,8 +22,6 @@ describe("Pulumi's SDK", function () {
     for (const version of SDK_VERSIONS) {
         it(`${version} finds a moved component, and refuses its lock-out`, async function () {
             const { folder } = foundOrSkip(this, await findSdk(version));
-            // The newest SDK no longer runs on Node 20.
-            const { node } = foundOrSkip(this, await fetchNodeRelease(NODE_22));
             const directory = mkdtempSync(join(tmpdir(), "portcullis-sdk-"));
             try {
                 const args = [
@@ -35,7 +32,7 @@ describe("Pulumi's SDK", function () {
                     `${FOLDER}/scenario.ts`,
                     directory,
                 ];
-                const { stdout, stderr } = await runProgram(node, args, {
+                const { stdout, stderr } = await runProgram(process.execPath, args, {
                     cwd: process.cwd(),
                     environment: { ...process.env, SDK_FOLDER: folder },
                     timeoutMs: 240_000,

@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomBytes, randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { after, before, describe, it } from "mocha";
 import { parseDocument, renderScript } from "../../../tools/services/aws/systems-manager/document";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -91,7 +91,7 @@ describe("certificates of SSH users", function () {
             ),
         });
         await fc.assert(
-            fc.asyncProperty(content, async (said) => {
+            fc.property(content, async (said) => {
                 const criticalOptions = { "source-address": "10.0.0.0/8", "force-command": "exit 0" };
                 const certificate = await signCertificate({ ...said, publicKey, criticalOptions }, authority);
                 const text = await listCertificate(openSsh.keygen, certificate);

@@ -109,9 +109,10 @@ describe("VaultAccess on a Vault and a cluster that a team set up", function () 
 
     it("adopts no auth method whose configuration the token may write, but not read", async () => {
         const createKey = () =>
-            generateKeyPairSync("ec", { namedCurve: "P-256" })
-                .publicKey.export({ type: "spki", format: "pem" })
-                .toString();
+            generateKeyPairSync("ec", { namedCurve: "P-256" }).publicKey.export({
+                type: "spki",
+                format: "pem",
+            });
         await api.ok("POST", "sys/auth/hidden", { type: "jwt" });
         await api.ok("POST", "auth/hidden/config", { jwt_validation_pubkeys: [createKey()] });
         const config = await api.ok("GET", "auth/hidden/config");

@@ -167,7 +167,8 @@ export async function rsaKey(modulusLength: number): Promise<string> {
         ["sign", "verify"],
     );
     const der = await webcrypto.subtle.exportKey("pkcs8", pair.privateKey);
-    return createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" })
-        .export({ type: "pkcs8", format: "pem" })
-        .toString();
+    return createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" }).export({
+        type: "pkcs8",
+        format: "pem",
+    });
 }

@@ -33,7 +33,7 @@ const PKCS8 = { type: "pkcs8", format: "pem" } as const;
 const EXPIRED = { flags: "-days -1" };
 
 const createKey = (namedCurve = "P-256") =>
-    generateKeyPairSync("ec", { namedCurve }).privateKey.export(PKCS8).toString();
+    generateKeyPairSync("ec", { namedCurve }).privateKey.export(PKCS8);
 const having = (name: string, value: string): Oddity => ({ extensions: { [name]: value } });
 const constrained = (value: string): Oddity => having("nameConstraints", value);
 
@@ -50,7 +50,7 @@ function issue(
             ? ["-key", fileOf(key)]
             : [
                   "-force_pubkey",
-                  fileOf(createPublicKey(key).export({ type: "spki", format: "pem" }).toString()),
+                  fileOf(createPublicKey(key).export({ type: "spki", format: "pem" })),
                   "-CA",
                   fileOf(issuer.pem),
                   "-CAkey",
@@ -87,7 +87,7 @@ const ANYWHERE: Readonly<Record<string, Oddity>> = {
     "a Netscape type for servers": having("nsCertType", "server"),
     "SHA-1": { flags: "-sha1" },
     "a short key": {
-        key: generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export(PKCS8).toString(),
+        key: generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export(PKCS8),
     },
     "a key on P-224": { key: createKey("P-224") },
     "a Brainpool key": { key: createKey("brainpoolP256r1") },

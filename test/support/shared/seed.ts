@@ -1,12 +1,11 @@
 /** The seed of every random choice of test cases. Loading this file also seeds fast-check. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const DEFAULT_SEED = 300;
 
 /** PORTCULLIS_SEED, or a fixed seed if that is not set. */
 export const SEED = parseSeed(process.env.PORTCULLIS_SEED ?? "");
 
-// Like the tests, this file is compiled to CommonJS. An ES module would configure another copy of fast-check.
 fc.configureGlobal({ ...fc.readConfigureGlobal(), seed: SEED });
 
 /** Lists consecutive seeds from SEED on, so that setting PORTCULLIS_SEED to one that failed runs it first. */

@@ -76,7 +76,7 @@ export function createSigningKey(type: "rsa" | "ec" = "rsa") {
     const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString("base64url");
     const alg = type === "rsa" ? "RS256" : "ES256";
     return {
-        pem: publicKey.export({ type: "spki", format: "pem" }).toString(),
+        pem: publicKey.export({ type: "spki", format: "pem" }),
         keySet: JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), alg, use: "sig" }] }),
         /** @param account "namespace:name" */
         signToken(iss: string, account: string, audience = "vault"): string {

@@ -4,7 +4,7 @@ import { expect, test } from "@jest/globals";
 import { Secret, type ResourceValidationArgs, type StackValidationArgs } from "@pulumi/policy";
 import { accessPolicies, type AccessPolicyOptions } from "../../../policy";
 
-const KEY_PEM = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+const KEY_PEM = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
 const BRIDGED_KEY = "outscale:index/accessKey:AccessKey";
 
 const declare = (type: string, props: object, name = "it", additionalSecretOutputs: string[] = []) => ({

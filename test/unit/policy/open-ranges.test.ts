@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findRangeProblem, type RangeLimits } from "../../../policy/open-ranges";
 
 const LIMITS: RangeLimits = { openRanges: [], broadestIpv4Prefix: 8, broadestIpv6Prefix: 16 };
@@ -50,9 +50,9 @@ describe("findRangeProblem", () => {
         expect(findRangeProblem(["0.0.0.0/0"], { ...LIMITS, openRanges: ["0.0.0.0/0"] })).toBeUndefined();
     });
 
-    test("sees the world however it is cut in pieces, and not with one piece missing", () => {
+    test("sees the world however it is cut in pieces, and not with one piece missing", async () => {
         const cuts = fc.array(fc.nat({ max: 255 }), { minLength: 0, maxLength: 40 });
-        fc.assert(
+        await fc.assert(
             fc.property(cuts, fc.nat({ max: 1_000 }), (deeper, gap) => {
                 // Halves of IPv4, some of which are halved again.
                 let pieces = [

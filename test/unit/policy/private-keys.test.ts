@@ -5,12 +5,10 @@ import { ENCRYPTED, type PlainValue } from "../../../policy/properties";
 import { UNKNOWN } from "../../../provider/engine/resource";
 
 const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-const PKCS8 = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
-const SEC1 = privateKey.export({ type: "sec1", format: "pem" }).toString();
-const PUBLIC = publicKey.export({ type: "spki", format: "pem" }).toString();
-const CIPHERED = privateKey
-    .export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "x" })
-    .toString();
+const PKCS8 = privateKey.export({ type: "pkcs8", format: "pem" });
+const SEC1 = privateKey.export({ type: "sec1", format: "pem" });
+const PUBLIC = publicKey.export({ type: "spki", format: "pem" });
+const CIPHERED = privateKey.export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "x" });
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const block = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`;
 

@@ -10,7 +10,6 @@ import { runProgram } from "../../pulumi/processes";
 import { ensureCached } from "../shared/program-cache";
 import { findFreePorts, startServer } from "../shared/server";
 
-/** A release from the last Keycloak series that runs on Java 17. */
 const VERSION = "26.7.3";
 const MAVEN_UNPACK_GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:unpack";
 const FOLDER = `keycloak-${VERSION}`;

@@ -4,7 +4,7 @@ import { runProgram } from "../../pulumi/processes";
 import { ensureCached } from "./program-cache";
 import { buildNpmEnvironment } from "./npm-environment";
 
-/** Package managers besides npm, in versions that run on Node 20. */
+/** Package managers besides npm. */
 export const PACKAGE_MANAGERS = {
     pnpm: () => installNpmPackage("pnpm", "10.34.10"),
     "yarn 1": () => installNpmPackage("yarn", "1.22.22"),

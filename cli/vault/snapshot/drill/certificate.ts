@@ -51,7 +51,7 @@ export function createNodeCertificate(now: Date): NodeCertificate {
     const certificate = der.sequence(tbsCertificate, algorithm, signatureBits);
     return {
         certificatePem: `-----BEGIN CERTIFICATE-----\n${certificate.toString("base64").replace(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`,
-        privateKeyPem: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+        privateKeyPem: privateKey.export({ type: "pkcs8", format: "pem" }),
     };
 }
 

@@ -94,13 +94,11 @@ export function formatSealBlock({ type, settings }: SealBlock): string {
 
 /** Lists the seal's secret values, which must be redacted from the server's log. */
 export function listSealSecrets({ settings }: SealBlock): readonly string[] {
-    return (
-        settings
-            .filter(([name, value]) => SECRET_SETTING.test(name) && value.startsWith('"'))
-            .map(([, value]) => value.slice(1, -1))
-            // A `file://` or `env://` value only refers to a secret, so it needs no redaction.
-            .filter((value) => value !== "" && !/^(?:file|env):\/\//.test(value))
-    );
+    return settings
+        .filter(([name, value]) => SECRET_SETTING.test(name) && value.startsWith('"'))
+        .map(([, value]) => value.slice(1, -1))
+        // A `file://` or `env://` value only refers to a secret, so it needs no redaction.
+        .filter((value) => value !== "" && !/^(?:file|env):\/\//.test(value));
 }
 
 interface Scanner {

@@ -141,7 +141,7 @@ jobs:
         run: git -c user.name=preview -c user.email=preview@example.org merge --no-edit "$GITHUB_SHA"
       - name: Install
         run: |
-          docker run --detach --name program --workdir /project node:24 sleep infinity
+          docker run --detach --name program --workdir /project node:26 sleep infinity
           docker cp "$(dirname "$(command -v pulumi)")/." program:/usr/local/bin
           docker cp . program:/project
           docker exec program npm ci --ignore-scripts --allow-git=root
@@ -187,7 +187,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts --allow-git=root
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1

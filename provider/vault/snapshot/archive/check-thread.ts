@@ -70,7 +70,7 @@ function threadStoppedError(reason: string, cause?: unknown): SnapshotRefused {
 
 async function runWorker(port: MessagePort): Promise<void> {
     const verifier = createArchiveVerifier();
-    const sendReply = (reply: Reply, transferList: readonly ArrayBuffer[] = []): void => {
+    const sendReply = (reply: Reply, transferList: ArrayBuffer[] = []): void => {
         port.postMessage(reply, transferList);
     };
     try {

@@ -37,9 +37,9 @@ describe(`the signature and ${SDK}`, function () {
         this.skip();
     });
 
-    it("are equal for any call, body, moment, region and key", () => {
+    it("are equal for any call, body, moment, region and key", async () => {
         const word = fc.stringMatching(/^[A-Z0-9]{20,40}$/);
-        const cases = fc.sample(
+        const cases = await fc.sample(
             fc.record({
                 accessKey: word,
                 secretKey: word,

@@ -129,7 +129,7 @@ describe("the node service's program", function () {
     it("signs any body and headers as botocore does", async function () {
         const moto = foundOrSkip(this, await findMoto());
         const word = fc.stringMatching(/^[A-Za-z0-9/+=]{16,60}$/);
-        const cases = fc.sample(
+        const cases = await fc.sample(
             fc.record({
                 id: fc.stringMatching(/^ASIA[A-Z0-9]{16}$/),
                 key: word,

@@ -1,5 +1,5 @@
 /** Maps lose their order on the way to the plugin, so what a component declares must mean the same in every order. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { readGeneratedSchema } from "../../../../sdk/plugin/schema";
@@ -110,7 +110,7 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         const args = programsWithMaps(await tlsFiles())[kind];
         const expected = await declared(kind, args);
         await fc.assert(
-            fc.asyncProperty(shuffled(args), async (other) => {
+            fc.property(shuffled(args), async (other) => {
                 expect(await declared(kind, other)).toEqual(expected);
             }),
             { numRuns: 8, endOnFailure: true },

@@ -220,7 +220,7 @@ describe("signing a token file", () => {
             index === 0 ? { ...approver, sshKeys } : approver,
         );
         await prepare({ policy: { ...POLICY, approvers } });
-        write("key.pem", privateKey.export({ type: "pkcs8", format: "pem" }).toString());
+        write("key.pem", privateKey.export({ type: "pkcs8", format: "pem" }));
         const reason = "not your registered key";
         await expectRefusal(sign, reason);
         await expectRefusal(() => runApprove(undefined, { ...flags, watch: folder, for: 0 }), reason);

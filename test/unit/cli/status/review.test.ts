@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { z } from "zod";
 import { assessStack } from "../../../../cli/status/assess";
 import { formatSeconds, mergeEntries } from "../../../../cli/status/gates";
@@ -106,7 +106,7 @@ test.each([
 
 test.each(STACKS)(
     "%s, %s: each gate has more to say in --details, and no order matters",
-    (release, stack) => {
+    async (release, stack) => {
         const state = readReleasedState(stack, release);
         const { resources } = state.deployment;
         const { report, printed, screen } = review(state);
@@ -114,7 +114,7 @@ test.each(STACKS)(
             [],
         );
         expect(screen).not.toMatch(/^ {2}(right|lifetime|expires) |the state and the keys/m);
-        const shuffled = fc.sample(fc.shuffledSubarray(resources, { minLength: resources.length }), 2);
+        const shuffled = await fc.sample(fc.shuffledSubarray(resources, { minLength: resources.length }), 2);
         for (const other of [resources.toReversed(), ...shuffled])
             expect(review({ deployment: { resources: other } }).printed).toBe(printed);
     },

@@ -1,6 +1,6 @@
 /** How the emulated CLI takes a line apart. */
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseFlags, splitWords } from "../../../../emulators/cloudhsm/command-line";
 
 describe("words of a line", () => {
@@ -14,9 +14,9 @@ describe("words of a line", () => {
         expect(splitWords(line)).toEqual(words);
     });
 
-    it("are those that were quoted", () => {
+    it("are those that were quoted", async () => {
         const quoted = (word: string): string => `'${word.replaceAll("'", `'"'"'`)}'`;
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(fc.string()), (words) => {
                 expect(splitWords(words.map(quoted).join(" "))).toEqual(words);
             }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseAddress, parseRange, rangeContains } from "../../../../emulators/outscale/addresses";
 
 describe("a range contains an address", () => {
@@ -56,8 +56,8 @@ describe("matching equals comparing strings of bits", () => {
     const ipv4 = fc.tuple(fc.nat(255), fc.nat(255), fc.nat(255), fc.nat(255));
     const ipv6 = fc.array(fc.oneof(fc.constant(0), fc.nat(0xffff)), { minLength: 8, maxLength: 8 });
 
-    test("IPv4", () => {
-        fc.assert(
+    test("IPv4", async () => {
+        await fc.assert(
             fc.property(ipv4, ipv4, fc.nat(32), fc.nat(32), (base, other, prefix, shared) => {
                 // Addresses that agree in their first bits are the interesting ones.
                 const bits = naiveBits(base, 8).slice(0, shared) + naiveBits(other, 8).slice(shared);
@@ -68,8 +68,8 @@ describe("matching equals comparing strings of bits", () => {
         );
     });
 
-    test("IPv6, long and short forms", () => {
-        fc.assert(
+    test("IPv6, long and short forms", async () => {
+        await fc.assert(
             fc.property(ipv6, ipv6, fc.nat(128), fc.nat(128), (base, other, prefix, shared) => {
                 const bits = naiveBits(base, 16).slice(0, shared) + naiveBits(other, 16).slice(shared);
                 const groups = Array.from({ length: 8 }, (_, at) =>
@@ -87,8 +87,8 @@ describe("matching equals comparing strings of bits", () => {
         );
     });
 
-    test("an address is read alike in every form", () => {
-        fc.assert(
+    test("an address is read alike in every form", async () => {
+        await fc.assert(
             fc.property(ipv6, (groups) => {
                 const long = groups.map((group) => group.toString(16).padStart(4, "0")).join(":");
                 const short = new URL(`http://[${long}]`).hostname.slice(1, -1);

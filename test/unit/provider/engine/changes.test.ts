@@ -1,6 +1,6 @@
 /** Which properties of a resource differ. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findChangedProperties, isSameJson } from "../../../../provider/engine/changes";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { seeded } from "../../../support/shared/random";
@@ -18,8 +18,8 @@ test.each<[unknown, unknown, boolean]>([
     expect(isSameJson(b, a)).toBe(same);
 });
 
-test("JSON means the same in any order of properties", () => {
-    fc.assert(
+test("JSON means the same in any order of properties", async () => {
+    await fc.assert(
         fc.property(fc.dictionary(fc.string(), fc.jsonValue()), fc.integer(), (bag, seed) => {
             const random = seeded(seed);
             const entries = Object.entries(bag).map((entry) => ({ entry, key: random.next() }));

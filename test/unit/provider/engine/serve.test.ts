@@ -1,6 +1,6 @@
 /** The bridge that the plugin process runs: unknowns, nulls, the engine's own properties, and the client. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { createProvider, type ReadConfig } from "../../../../provider/engine/serve";
@@ -53,9 +53,9 @@ describe("values", () => {
         });
     });
 
-    test("everything else comes back as it went", () => {
+    test("everything else comes back as it went", async () => {
         const value = fc.jsonValue().filter((json) => !JSON.stringify(json).match(/null|"__/));
-        fc.assert(
+        await fc.assert(
             fc.property(value, (json) => {
                 expect(fromEngine(toEngine(json))).toEqual(json);
             }),

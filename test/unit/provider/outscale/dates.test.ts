@@ -1,6 +1,6 @@
 /** Dates of the API and of programs: one moment in several forms, and texts that are no dates. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatApiDate, parseApiDate, isSameInstant } from "../../../../provider/outscale/dates";
 
 test.each([
@@ -32,8 +32,8 @@ test.each([
 describe("comparing", () => {
     const dates = fc.date({ min: new Date("1970-01-02"), max: new Date("2200-01-01"), noInvalidDate: true });
 
-    test("a date is the same in every form of it, to the second", () => {
-        fc.assert(
+    test("a date is the same in every form of it, to the second", async () => {
+        await fc.assert(
             fc.property(dates, fc.integer({ min: 0, max: 999 }), (date, ms) => {
                 const whole = formatApiDate(date);
                 const answered = whole.replace(".000Z", ".000+0000");

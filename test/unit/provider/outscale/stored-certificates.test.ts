@@ -1,6 +1,6 @@
 /** How certificates stand in state: each once, and back again as they were. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { storedCertificates } from "../../../../provider/outscale/stored-certificates";
 import { fingerprintSha1 } from "../../../../provider/pki/x509/pem";
 import { makeHolders, type Holders } from "../../../support/shared/holders";
@@ -45,7 +45,7 @@ test("the state of an earlier release is read as it is", () => {
     expect(unpack({})).toEqual({});
 });
 
-test("whatever the inputs are, right or wrong, they come back", () => {
+test("whatever the inputs are, right or wrong, they come back", async () => {
     const pem = fc
         .constantFrom("a", "b", "alice", "bob")
         .map((who) => (who === "a" || who === "b" ? holders.authorities[who] : holders[who as "alice"]))
@@ -71,7 +71,7 @@ test("whatever the inputs are, right or wrong, they come back", () => {
         { rules: fc.array(entry), protect: fc.oneof(fc.array(entry), wrong), probe: entry, other: value },
         { requiredKeys: [] },
     );
-    fc.assert(
+    await fc.assert(
         fc.property(bag, (given) => {
             const packed = pack(given);
             expect(unpack(packed)).toEqual(given);

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     certificateAuthority,
     type CertificateAuthorityInputs,
@@ -70,13 +70,13 @@ describe("check", () => {
         });
     });
 
-    test("lets unknown values through, each of them and all", () => {
+    test("lets unknown values through, each of them and all", async () => {
         const full = {
             ...inputs,
             organization: "Org",
             privateKeyFile: { path: "p", passphraseVariable: "V" },
         };
-        fc.assert(
+        await fc.assert(
             fc.property(fc.subarray(Object.keys(full)), (unknown) => {
                 const planned = { ...full, ...Object.fromEntries(unknown.map((key) => [key, UNKNOWN])) };
                 expect(certificateAuthority.check(planned, NOW, {})).toEqual({
@@ -157,7 +157,7 @@ describe("create", () => {
     test("any name that check lets through is the subject, exactly", async () => {
         const names = fc.string({ unit: "grapheme", minLength: 1, maxLength: 20 });
         await fc.assert(
-            fc.asyncProperty(names, async (commonName) => {
+            fc.property(names, async (commonName) => {
                 fc.pre(certificateAuthority.check({ ...inputs, commonName }, NOW, {}).failures.length === 0);
                 const { certificatePem } = await create({ commonName });
                 expect(parseCertificate(certificatePem).commonNames).toEqual([commonName]);
@@ -205,8 +205,8 @@ describe("diff", () => {
         expect(replaces).toEqual(["commonName", "organization"]);
     });
 
-    test("renewal is due from renewBefore on, expired or not", () => {
-        fc.assert(
+    test("renewal is due from renewBefore on, expired or not", async () => {
+        await fc.assert(
             fc.property(fc.integer({ min: 0, max: 800 * 24 }), (hours) => {
                 const due = hours >= (365 - 30) * 24;
                 expect(diff({}, daysFromNow(hours / 24)).changed).toEqual(due ? ["notAfter"] : []);

@@ -1,6 +1,6 @@
 /** What ClientCertificate accepts as inputs. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { clientCertificate, type ClientCertificateInputs } from "../../../../provider/pki/client-certificate";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { fixture, type Fixture } from "./client-fixture";
@@ -50,8 +50,8 @@ test("needs no key of the authority for what stands already", () => {
     expect(clientCertificate.check(given, NOW, given).failures).toEqual([]);
 });
 
-test("lets unknown values through, each of them and all", () => {
-    fc.assert(
+test("lets unknown values through, each of them and all", async () => {
+    await fc.assert(
         fc.property(fc.subarray(Object.keys(inputs)), (unknown) => {
             const planned = { ...inputs, ...Object.fromEntries(unknown.map((key) => [key, UNKNOWN])) };
             expect(clientCertificate.check(planned, NOW, {})).toEqual({

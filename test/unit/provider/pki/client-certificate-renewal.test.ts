@@ -1,6 +1,6 @@
 /** When ClientCertificate issues anew, and when it keeps what it has. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readCommonName, verifyClientCertificate } from "../../../../provider/pki/x509/chain";
 import {
     clientCertificate,
@@ -130,21 +130,16 @@ describe("diff and update", () => {
     test("after every update nothing is left to do, whatever the times", async () => {
         const days = fc.integer({ min: 1, max: 999 });
         await fc.assert(
-            fc.asyncProperty(
-                days,
-                fc.integer({ min: 1, max: 1000 }),
-                days,
-                async (later, validity, before) => {
-                    fc.pre(before < validity);
-                    const wanted = { ...inputs, validity: `${validity}d`, renewBefore: `${before}d` };
-                    const now = daysFromNow(later);
-                    const after = await clientCertificate.update("id", state, wanted, at(now));
-                    expect(clientCertificate.diff(after, wanted, now).changed).toEqual([]);
-                    expect(verifyClientCertificate(after.certificatePem, made.ca.pem, now)).toEqual({
-                        trusted: true,
-                    });
-                },
-            ),
+            fc.property(days, fc.integer({ min: 1, max: 1000 }), days, async (later, validity, before) => {
+                fc.pre(before < validity);
+                const wanted = { ...inputs, validity: `${validity}d`, renewBefore: `${before}d` };
+                const now = daysFromNow(later);
+                const after = await clientCertificate.update("id", state, wanted, at(now));
+                expect(clientCertificate.diff(after, wanted, now).changed).toEqual([]);
+                expect(verifyClientCertificate(after.certificatePem, made.ca.pem, now)).toEqual({
+                    trusted: true,
+                });
+            }),
             { numRuns: 25 },
         );
     });

@@ -1,6 +1,6 @@
 /** What a client can still present after each issue. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MAX_CREDENTIALS, updateCredentials, type Credential } from "../../../../provider/pki/credentials";
 import type { IssuedCertificate } from "../../../../provider/pki/issue";
 import { DAY, NOW } from "../../../support/pki/certificates";
@@ -20,8 +20,8 @@ function issued(
     };
 }
 
-test("the present one is first, the former ones follow until they end, newest first", () => {
-    fc.assert(
+test("the present one is first, the former ones follow until they end, newest first", async () => {
+    await fc.assert(
         fc.property(
             fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, maxLength: MAX_CREDENTIALS }),
             (lives) => {

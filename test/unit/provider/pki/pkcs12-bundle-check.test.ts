@@ -1,7 +1,7 @@
 /** What Pkcs12Bundle accepts as inputs: the failure names the property and says what to do. */
 import { createPublicKey } from "node:crypto";
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { computeKeyIdentifier } from "../../../../provider/pki/x509/certificates";
 import { pkcs12Bundle, type Pkcs12BundleInputs } from "../../../../provider/pki/pkcs12-bundle";
 import { UNKNOWN } from "../../../../provider/engine/resource";
@@ -145,15 +145,15 @@ describe("takes", () => {
     const failuresFor = (over: object) =>
         pkcs12Bundle.check({ ...inputs, ...over }, NOW, {}).failures.map(({ property }) => property);
 
-    test("every printable ASCII password of its length, and no other", () => {
+    test("every printable ASCII password of its length, and no other", async () => {
         const printable = fc.string({ unit: "grapheme-ascii", minLength: 12, maxLength: 128 });
-        fc.assert(
+        await fc.assert(
             fc.property(printable, (password) => {
                 expect(failuresFor({ password })).toEqual(password.trim() === password ? [] : ["password"]);
             }),
         );
         const other = fc.string({ unit: "binary" }).filter((text) => /[^ -~]/.test(text));
-        fc.assert(
+        await fc.assert(
             fc.property(other, fc.nat(12), (text, where) => {
                 const password = "correct horse battery";
                 const mixed = password.slice(0, where) + text + password.slice(where);

@@ -1,6 +1,6 @@
 /** Schedules of CronJobs: which are taken as the controller takes them, and how long the times between runs are. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getCronIntervals } from "../../../../provider/shared/cron";
 
 const MINUTE = 60_000;
@@ -66,9 +66,9 @@ describe("the times between two runs", () => {
         expect(getCronIntervals(schedule)).toBeUndefined();
     });
 
-    test("of any minutes and hours: never more often than one gap, and the gaps fill a day", () => {
+    test("of any minutes and hours: never more often than one gap, and the gaps fill a day", async () => {
         const some = (most: number) => fc.uniqueArray(fc.integer({ min: 0, max: most }), { minLength: 1 });
-        fc.assert(
+        await fc.assert(
             fc.property(some(59), some(23), (minutes, hours) => {
                 const gaps = getCronIntervals(`${minutes.join(",")} ${hours.join(",")} * * *`);
                 const runs = minutes.length * hours.length;

@@ -1,6 +1,6 @@
 /** Durations as users write them. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatDuration, tryParseDuration, parseDuration } from "../../../../provider/shared/duration";
 import { PortcullisError } from "../../../../provider/shared/errors";
 
@@ -47,9 +47,9 @@ test("the error names the property, the text and the form", () => {
     );
 });
 
-test("every whole number of a unit parses to that many", () => {
+test("every whole number of a unit parses to that many", async () => {
     const units = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-    fc.assert(
+    await fc.assert(
         fc.property(
             fc.integer({ min: 1, max: 36_500 }),
             fc.constantFrom("s", "m", "h", "d"),

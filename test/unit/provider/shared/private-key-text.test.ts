@@ -11,16 +11,14 @@ import { checkTrustedRoots } from "../../../../provider/pki/chains/trusted-roots
 
 const NOW = new Date();
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-const pkcs8 = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+const pkcs8 = privateKey.export({ type: "pkcs8", format: "pem" });
 
 const FORMS: readonly (readonly [form: string, text: string])[] = [
     ["PKCS#8", pkcs8],
-    ["SEC 1", privateKey.export({ type: "sec1", format: "pem" }).toString()],
+    ["SEC 1", privateKey.export({ type: "sec1", format: "pem" })],
     [
         "encrypted PKCS#8",
-        privateKey
-            .export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "x" })
-            .toString(),
+        privateKey.export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "x" }),
     ],
     [
         "what openssl pkey -text prints",

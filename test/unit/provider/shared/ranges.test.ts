@@ -1,6 +1,6 @@
 /** Addresses and ranges: what each text means, what is refused, and coverage against counting every address. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as service from "../../../../emulators/outscale/addresses";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import {
@@ -101,7 +101,7 @@ test.each([
     );
 });
 
-test("reads every text as the emulated service does, but for mapped blocks, which that refuses", () => {
+test("reads every text as the emulated service does, but for mapped blocks, which that refuses", async () => {
     const part = fc.constantFrom("0", "1", "7", "10", "255", "256", "01", "ffff", "db8", "g", "");
     const dotted = fc.array(part, { minLength: 3, maxLength: 5 }).map((parts) => parts.join("."));
     const grouped = fc.array(part, { maxLength: 9 }).map((parts) => parts.join(":"));
@@ -114,7 +114,7 @@ test("reads every text as the emulated service does, but for mapped blocks, whic
         fc.ipV6(),
     );
     const length = fc.constantFrom("", "/0", "/8", "/32", "/33", "/96", "/128", "/129", "/007", "/", "/-1");
-    fc.assert(
+    await fc.assert(
         fc.property(address, length, (text, prefix) => {
             const theirs = service.parseRange(`${text}${prefix}`);
             const mapped = text.includes(":") && service.parseAddress(text)?.bits === 32;
@@ -168,8 +168,8 @@ describe("coverage", () => {
         range.family === which && range.first <= BigInt(address) && BigInt(address) <= range.last;
     const everything = Array.from({ length: 21 }, (_, address) => address);
 
-    test("is that of every single address", () => {
-        fc.assert(
+    test("is that of every single address", async () => {
+        await fc.assert(
             fc.property(fc.array(small, { maxLength: 6 }), small, (ranges, target) => {
                 const every = everything
                     .filter((address) => holds(target, target.family, address))
@@ -180,8 +180,8 @@ describe("coverage", () => {
         );
     });
 
-    test("two ranges overlap where an address is in both", () => {
-        fc.assert(
+    test("two ranges overlap where an address is in both", async () => {
+        await fc.assert(
             fc.property(small, small, (a, b) => {
                 const shared = everything.some((address) =>
                     ([4, 6] as const).some((which) => holds(a, which, address) && holds(b, which, address)),
@@ -192,8 +192,8 @@ describe("coverage", () => {
         );
     });
 
-    test("a block of any prefix begins at its own bits and holds the address that it was written with", () => {
-        fc.assert(
+    test("a block of any prefix begins at its own bits and holds the address that it was written with", async () => {
+        await fc.assert(
             fc.property(fc.ipV4(), fc.integer({ min: 0, max: 32 }), (address, prefix) => {
                 const value = address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
                 const size = 2 ** (32 - prefix);
@@ -208,14 +208,14 @@ describe("coverage", () => {
     });
 });
 
-test("several targets are covered exactly where each of them is", () => {
+test("several targets are covered exactly where each of them is", async () => {
     const text = fc.constantFrom(
         ...["192.0.2.0/30", "192.0.2.0/31", "192.0.2.2/31", "192.0.2.4/30", "192.0.2.3", "0.0.0.0/0"],
         ...["::/0", "::/1", "8000::/1", "::c000:203"],
     );
     const ranges = fc.array(text.map(parseRange), { maxLength: 5 });
     let covered = 0;
-    fc.assert(
+    await fc.assert(
         fc.property(ranges, ranges, (all, targets) => {
             const expected = targets.every((target) => coversRange(all, target));
             expect(coversAllRanges(all, targets)).toBe(expected);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { markTransient } from "../../../../provider/engine/log";
 import { unreachableError } from "../../../../provider/outscale/api/unreachable";
 import { TransportFailure } from "../../../../provider/shared/https/failure";
@@ -85,11 +85,11 @@ describe("reasons", () => {
     });
 });
 
-test("no secret is left in a text, be one a part of another", () => {
+test("no secret is left in a text, be one a part of another", async () => {
     expect(maskSecrets("a hunter2 and hunter22", ["hunter2", "hunter22"])).toBe("a [secret] and [secret]");
     // The mark is made of other characters than the secrets.
     const secret = fc.string({ unit: fc.constantFrom("x", "y", "z"), minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
         fc.property(fc.array(secret, { minLength: 1 }), fc.string(), (secrets, around) => {
             const shown = maskSecrets(`${around}${secrets.join(around)}`, secrets);
             for (const each of secrets) expect(shown).not.toContain(each);

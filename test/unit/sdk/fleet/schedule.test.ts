@@ -1,5 +1,5 @@
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AttemptOutcome } from "../../../../sdk/fleet/rollout";
 import { runRollout, type ScheduleReport } from "../../../../sdk/fleet/schedule";
 
@@ -88,10 +88,10 @@ const scenario: fc.Arbitrary<Scenario> = fc.integer({ min: 0, max: 12 }).chain((
 );
 
 function property(holds: (world: World, scenario: Scenario) => void): Promise<void> {
-    const each = fc.asyncProperty(scenario, async (given) => {
+    const each = fc.property(scenario, async (given) => {
         holds(await play(given), given);
     });
-    return Promise.resolve(fc.assert(each, { numRuns: 500 }));
+    return fc.assert(each, { numRuns: 500 });
 }
 
 describe("whatever happens", () => {

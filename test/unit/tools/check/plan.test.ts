@@ -39,7 +39,7 @@ test("the rehearsal repeats a file of CI only for another version, or with anoth
     ];
     const [random, fixed] = ["test/explore/years/absence.test.ts", "test/e2e/outscale/secrets.test.ts"];
     expect(selectRepeats([unit, sweep, random, fixed, MAIN_JOB])).toEqual({
-        onNode24: [unit],
+        inJestWithSeed: [unit],
         withSeed: [random],
         onOlderPulumi: [MAIN_JOB],
     });
@@ -89,7 +89,7 @@ test("each capability also runs the test of what releases declare, which only on
     );
 });
 
-test.each([["slow"], ["explore fleet"], ["node24 vault"], ["rehearsal e2e"]])(
+test.each([["slow"], ["explore fleet"], ["rehearsal e2e"]])(
     "`%s` is refused, instead of passing with no test",
     (words) => {
         expect(() => plan("check", ...words.split(" "))).toThrow(UsageError);

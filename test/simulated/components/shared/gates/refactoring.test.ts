@@ -1,6 +1,6 @@
 /** For every gate: no refactoring changes a verdict, and a refactoring alone changes only what quotes the component's name. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GATE_TYPES } from "../../../../../provider/catalogue";
 import { deploy } from "../../../../../sdk/testing";
 import {
@@ -39,7 +39,7 @@ test.each(KINDS)(
     "%s",
     (kind) =>
         fc.assert(
-            fc.asyncProperty(refactorings, async ({ depth, name, move, level, style }) => {
+            fc.property(refactorings, async ({ depth, name, move, level, style }) => {
                 const before = createPlace(depth, name);
                 const after = refactor(before, move, level % (depth + 1));
                 const program =
@@ -82,7 +82,6 @@ test.each(KINDS)(
             {
                 numRuns: 6,
                 endOnFailure: true,
-                includeErrorInReport: true,
                 examples: [
                     [{ depth: 1, name: "gate", move: "new type", level: 0, style: "option" }],
                     [{ depth: 1, name: "-gate", move: "rename", level: 0, style: "transformation" }],

@@ -11,7 +11,7 @@ const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
 const EKS = "oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF";
 const GROUPS = { platform: { administrators: true }, developers: { policies: ["reader"] } };
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-const KEY = publicKey.export({ type: "spki", format: "pem" }).toString();
+const KEY = publicKey.export({ type: "spki", format: "pem" });
 
 type Change = Partial<VaultAccessArgs>;
 const withOidc = (change: object): Change => ({ oidc: { ...OIDC, ...change } });

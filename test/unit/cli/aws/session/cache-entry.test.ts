@@ -1,6 +1,6 @@
 /** A session as text: what comes back is what was kept, or nothing. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     parseCacheEntry,
     serializeCacheEntry,
@@ -32,8 +32,8 @@ test("no part of it is taken for the whole", () => {
     }
 });
 
-test("no other JSON is taken for a session", () => {
-    fc.assert(
+test("no other JSON is taken for a session", async () => {
+    await fc.assert(
         fc.property(
             fc.jsonValue(),
             fc.constantFrom("for", "accessKeyId", "sessionToken", "expiration"),

@@ -1,6 +1,6 @@
 /** Which roles an assertion names, in every way that identity providers write them, and which one is meant. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { chooseRole, parseRolePairs } from "../../../../../cli/aws/session/roles";
 import { SignInFailed } from "../../../../../cli/aws/sign-in/failure";
 import { parseAssertion } from "../../../../../cli/aws/session/assertion";
@@ -42,12 +42,12 @@ describe("reading", () => {
         expect(parseRolePairs([value])).toEqual([]);
     });
 
-    test("any names, in any order, each pair once", () => {
+    test("any names, in any order, each pair once", async () => {
         const letters = Array.from("abzABZ019+=,.@_-");
         const name = fc.string({ unit: fc.constantFrom(...letters), minLength: 1, maxLength: 64 });
         const path = fc.array(fc.stringMatching(/^[\w-]{1,9}$/), { maxLength: 3 });
         const pair = fc.record({ name, path, idp: fc.stringMatching(/^[\w.-]{1,20}$/), swap: fc.boolean() });
-        fc.assert(
+        await fc.assert(
             fc.property(fc.uniqueArray(pair, { selector: (each) => JSON.stringify(each) }), (pairs) => {
                 const expected = pairs.map((each) => ({
                     role: `arn:aws:iam::123456789012:role/${[...each.path, each.name].join("/")}`,

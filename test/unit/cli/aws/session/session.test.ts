@@ -1,6 +1,6 @@
 /** One sign-in for many callers, whoever is killed and whatever is damaged. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { serializeCacheEntry } from "../../../../../cli/aws/session/cache-entry";
 import { VirtualCallers, type Login } from "../../../../support/aws/virtual-callers";
 
@@ -129,7 +129,7 @@ test("1,000 random runs with kills, damage and expiry: nobody hangs, or gets wha
         damage: fc.array(damage, { maxLength: 4 }),
     });
     await fc.assert(
-        fc.asyncProperty(plan, async (run) => {
+        fc.property(plan, async (run) => {
             const world = new VirtualCallers((index) => {
                 const { fails, ...rest } = run.logins[index % run.logins.length] ?? {
                     ...LOGIN,

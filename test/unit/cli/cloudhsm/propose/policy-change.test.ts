@@ -1,7 +1,7 @@
 /** What an approver is told of a changed policy: every change, in plain words. */
 import { describe, expect, test } from "@jest/globals";
 import { createPublicKey, generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getKeyId } from "../../../../../provider/cloudhsm/quorum/approver-key";
 import { policyDigest, type ApprovalPolicy } from "../../../../../provider/cloudhsm/quorum/policy";
 import {
@@ -82,7 +82,7 @@ describe("the change of a policy", () => {
         ]);
     });
 
-    test("is told whenever manifests would name another digest, and only then", () => {
+    test("is told whenever manifests would name another digest, and only then", async () => {
         const number = fc.integer({ min: 2, max: 4 });
         const approver = fc.record({
             username: fc.constantFrom("alice", "Alice", "bob", "carol"),
@@ -101,7 +101,7 @@ describe("the change of a policy", () => {
             }),
             requesterMayApprove: fc.option(fc.boolean(), { nil: undefined }),
         });
-        fc.assert(
+        await fc.assert(
             fc.property(any, any, (before, after) => {
                 const changes = describePolicyChanges(before, after);
                 expect(changes.length === 0).toBe(policyDigest(before) === policyDigest(after));

@@ -1,10 +1,10 @@
 /** The report as JSON: written in pieces, it is the text that it was in one. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AccessReport } from "../../../../../cli/outscale/explain/report";
 import { serializeReportChunks } from "../../../../../cli/outscale/access/json";
 
-test("the pieces are what JSON.stringify gives of the whole", () => {
+test("the pieces are what JSON.stringify gives of the whole", async () => {
     const rule = fc.record({
         id: fc.string(),
         description: fc.string({ unit: "binary" }),
@@ -22,7 +22,7 @@ test("the pieces are what JSON.stringify gives of the whole", () => {
         without: fc.constant([]),
         isLast: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
         fc.property(fc.array(rule, { maxLength: 3 }), fc.array(fc.string()), (rules, notes) => {
             const report: AccessReport = {
                 version: 1,

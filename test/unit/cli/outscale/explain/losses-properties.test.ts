@@ -1,6 +1,6 @@
 /** What holds of the losses that a report names, for any rules and anybody. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     decideAccess,
     type AccessRule,
@@ -84,8 +84,8 @@ function changes(rules: readonly AccessRule[], identities: readonly Identity[]):
     ];
 }
 
-test("those who lose something are those whom the guard would spare", () => {
-    fc.assert(
+test("those who lose something are those whom the guard would spare", async () => {
+    await fc.assert(
         fc.property(world, (given) => {
             const { rules, identities } = build(given);
             for (const { after, lost } of changes(rules, identities)) {
@@ -99,8 +99,8 @@ test("those who lose something are those whom the guard would spare", () => {
     );
 });
 
-test("what may go without a loss for somebody leaves them admitted as before", () => {
-    fc.assert(
+test("what may go without a loss for somebody leaves them admitted as before", async () => {
+    await fc.assert(
         fc.property(world, (given) => {
             const { rules, identities } = build(given);
             for (const { after, lost } of changes(rules, identities)) {
@@ -117,9 +117,9 @@ test("what may go without a loss for somebody leaves them admitted as before", (
     );
 });
 
-test("each effect is what it says", () => {
+test("each effect is what it says", async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
         fc.property(world, (given) => {
             const { rules, identities } = build(given);
             for (const { after, lost } of changes(rules, identities)) {
@@ -141,8 +141,8 @@ test("each effect is what it says", () => {
     expect([...seen].sort()).toEqual(["lockedOut", "narrowed", "uncertain"]);
 });
 
-test("nothing else of the rules is changed", () => {
-    fc.assert(
+test("nothing else of the rules is changed", async () => {
+    await fc.assert(
         fc.property(world, fc.constantFrom(...CAS), (given, caId) => {
             const { rules } = build(given);
             expect(withoutRule(rules, "r0")).toEqual(rules.slice(1));

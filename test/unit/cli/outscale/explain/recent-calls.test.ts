@@ -1,6 +1,6 @@
 /** Reading the API log of an emulated account, and what the rules mean for its callers. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildCallerRows } from "../../../../../cli/outscale/access/calls-text";
 import { parseLogOptions } from "../../../../../cli/outscale/access/log-options";
 import type { AccountSnapshot } from "../../../../../cli/outscale/explain/explain";
@@ -118,7 +118,7 @@ const logOf = (addresses: readonly string[], callName = "ReadVms"): CallLog => (
     })),
 });
 
-test("a caller is admitted exactly if the emulator lets its call in without a certificate", () => {
+test("a caller is admitted exactly if the emulator lets its call in without a certificate", async () => {
     const ranges = fc.subarray(["192.0.2.0/25", "192.0.2.200", "0.0.0.0/0", "2001:db8::/32"]);
     const rules = fc.array(fc.tuple(ranges, fc.subarray(["ca-1"])), { maxLength: 3 });
     const address = fc.constantFrom(
@@ -129,7 +129,7 @@ test("a caller is admitted exactly if the emulator lets its call in without a ce
         "2001:db9::1",
     );
     const call = fc.constantFrom(...Object.keys(requestSchemas));
-    fc.assert(
+    await fc.assert(
         fc.property(
             rules,
             address,

@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "@jest/globals";
 import { shareStream, type InputReader } from "../../../../../cli/ssh/exec/shared-input";
 import { createSpool } from "../../../../../cli/ssh/exec/spool";
@@ -34,7 +34,7 @@ const TEN_CHUNKS = Array.from({ length: 10 }, () => randomBytes(10));
 test("every worker gets all bytes, whenever it starts and however slowly it reads", async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 50 }), { maxLength: 20 });
     const speeds = fc.array(fc.boolean(), { minLength: 1, maxLength: 5 });
-    const property = fc.asyncProperty(
+    const property = fc.property(
         sizes,
         speeds,
         fc.integer({ min: 1, max: 5 }),

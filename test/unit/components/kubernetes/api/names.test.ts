@@ -39,8 +39,8 @@ const pair = fc
     });
 
 describe("certificateCovers", () => {
-    test("a name covers itself, and `*` exactly one label", () => {
-        fc.assert(
+    test("a name covers itself, and `*` exactly one label", async () => {
+        await fc.assert(
             fc.property(pair, ([certificate, hostName]) => {
                 expect(certificateCovers(certificate, hostName)).toBe(
                     certificate === hostName || labelsMatch(certificate, hostName, 1),
@@ -50,8 +50,8 @@ describe("certificateCovers", () => {
         );
     });
 
-    test("whatever a certificate covers, a listener of that name takes", () => {
-        fc.assert(
+    test("whatever a certificate covers, a listener of that name takes", async () => {
+        await fc.assert(
             fc.property(pair, ([listener, hostName]) => {
                 if (certificateCovers(listener, hostName))
                     expect(listenerAccepts(listener, hostName)).toBe(true);
@@ -77,8 +77,8 @@ describe("certificateCovers", () => {
     });
 });
 
-test("a host is within a domain where whole labels of it are", () => {
-    fc.assert(
+test("a host is within a domain where whole labels of it are", async () => {
+    await fc.assert(
         fc.property(host, fc.array(label, { maxLength: 3 }), (domain, above) => {
             expect(isWithinDomain(domain, [...above, domain].join("."))).toBe(true);
             expect(isWithinDomain(domain, ["*", ...above, domain].join("."))).toBe(true);
@@ -87,8 +87,8 @@ test("a host is within a domain where whole labels of it are", () => {
     );
 });
 
-test("names that are made so are host names", () => {
-    fc.assert(
+test("names that are made so are host names", async () => {
+    await fc.assert(
         fc.property(name, (one) => {
             expect(isHostName(one)).toBe(true);
             expect(isWildcard(one)).toBe(one.startsWith("*"));

@@ -1,6 +1,6 @@
 /** How many nodes: tables of what is asked, and what holds for every size. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decideSize, getQuorum } from "../../../../../components/vault/vault-cluster/size";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
 import { CLUSTER, clusterArgs } from "../../../../support/vault/cluster/cluster-arguments";
@@ -99,8 +99,8 @@ describe("refused", () => {
     });
 });
 
-test("what is accepted outlives a loss, and has room for each replacement to start before the old node ends", () => {
-    fc.assert(
+test("what is accepted outlives a loss, and has room for each replacement to start before the old node ends", async () => {
+    await fc.assert(
         fc.property(fc.integer({ min: -2, max: 12 }), fc.integer({ min: -1, max: 8 }), (nodes, base) => {
             const choice = { mode: "ha", nodes, onDemandBase: base } as const;
             if (findFaults(choice).length > 0) return;

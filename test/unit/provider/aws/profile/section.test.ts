@@ -1,6 +1,6 @@
 /** The text of ~/.aws/config: one profile changes, every other byte stays. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     findSection,
     formatSection,
@@ -45,7 +45,7 @@ describe("a new section", () => {
         expect(take(written)).toBe(text);
     });
 
-    test("goes without a trace in any order, from any text", () => {
+    test("goes without a trace in any order, from any text", async () => {
         const line = fc.constantFrom(
             ...[
                 "[default]",
@@ -64,7 +64,7 @@ describe("a new section", () => {
             .array(fc.tuple(line, fc.constantFrom("\n", "\r\n", "\r", "\n\n")), { maxLength: 8 })
             .chain((lines) => fc.constantFrom(lines.flat().join(""), lines.flat().slice(0, -1).join("")));
         const order = fc.shuffledSubarray(["x", "y", "z"], { minLength: 3 });
-        fc.assert(
+        await fc.assert(
             fc.property(text, order, order, (before, made, removed) => {
                 const written = made.reduce((each, profile) => put(each, profile), before);
                 for (const profile of made) expect(readSection(at(written, profile))).toMatch(/= p\r?\n$/);

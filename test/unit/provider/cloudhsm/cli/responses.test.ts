@@ -1,6 +1,6 @@
 /** Answers of the CloudHSM CLI in the forms that AWS's pages show. */
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     parseResponse,
     parseQuorumValues,
@@ -56,8 +56,8 @@ describe("an answer", () => {
         });
     });
 
-    it("is whatever JSON was printed, with or without its commas at ends of lines", () => {
-        fc.assert(
+    it("is whatever JSON was printed, with or without its commas at ends of lines", async () => {
+        await fc.assert(
             fc.property(fc.jsonValue(), fc.boolean(), (data, hasCommas) => {
                 const text = JSON.stringify({ error_code: 0, data }, null, 2);
                 const shown = hasCommas ? text : text.replace(/,$/gm, "");

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "@jest/globals";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { completeLedger } from "../../../../../provider/cloudhsm/ledger/completion";
 import {
     GENESIS,
@@ -60,11 +60,11 @@ describe("the ledger", () => {
         expect(readLedger("")).toEqual({ entries: [], head: GENESIS });
     });
 
-    test("is refused once any byte of it is changed", () => {
+    test("is refused once any byte of it is changed", async () => {
         const whole = text + formatNextLine(readLedger(text), event(3, "done"));
         const last = readLedger(whole).entries.at(-1);
         const stored = [{ ledger: "", digest: last?.manifest ?? "", entry: last?.digest ?? "" }];
-        fc.assert(
+        await fc.assert(
             fc.property(fc.nat(whole.length - 2), fc.integer({ min: 1, max: 127 }), (at, flip) => {
                 const code = whole.charCodeAt(at) ^ flip;
                 const changed = whole.slice(0, at) + String.fromCharCode(code) + whole.slice(at + 1);
@@ -74,8 +74,8 @@ describe("the ledger", () => {
         );
     });
 
-    test("is refused with lines moved, removed or repeated", () => {
-        fc.assert(
+    test("is refused with lines moved, removed or repeated", async () => {
+        await fc.assert(
             fc.property(fc.shuffledSubarray(lines), (some) => {
                 const isStart = some.every((line, index) => line === lines[index]);
                 if (isStart) expect(readLedger(some.join("")).entries).toHaveLength(some.length);

@@ -1,7 +1,7 @@
 /** Manifests, what no longer fits them, and the approvals that count. */
 import { describe, expect, test } from "@jest/globals";
 import { generateKeyPairSync, sign } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tallyApprovals } from "../../../../../provider/cloudhsm/manifest/approvals";
 import {
     GENESIS,
@@ -213,10 +213,10 @@ describe("approvals", () => {
         expect([tally.approved, tally.ignored.length]).toEqual([["admin2"], 8]);
     });
 
-    test("count distinct approvers, whoever signs how often", () => {
+    test("count distinct approvers, whoever signs how often", async () => {
         const texts = approvers.map((approver) => rsa(approver));
         const strangers = makeApprovers(1).map((approver) => rsa(approver));
-        fc.assert(
+        await fc.assert(
             fc.property(
                 fc.array(fc.nat(approvers.length), { maxLength: 10 }),
                 fc.integer({ min: 2, max: 5 }),

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isSignedBy, parseQuorumKey, signDigest } from "../../../../../provider/cloudhsm/quorum/approver-key";
 import { makeApprovers } from "../../../../support/cloudhsm/quorum";
 
@@ -24,8 +24,8 @@ test("has the bytes of openssl pkeyutl with digest:sha256", () => {
     rmSync(folder, { recursive: true });
 });
 
-test("is the signature over whatever the digest was made from", () => {
-    fc.assert(
+test("is the signature over whatever the digest was made from", async () => {
+    await fc.assert(
         fc.property(fc.uint8Array(), (bytes) => {
             const data = Buffer.from(bytes);
             const signature = signDigest(key, createHash("sha256").update(data).digest());

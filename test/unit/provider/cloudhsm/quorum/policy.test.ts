@@ -1,7 +1,7 @@
 /** Policies of approvals, and operations that would leave nobody to approve. */
 import { describe, expect, test } from "@jest/globals";
 import { generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     getRequiredApprovals,
     normalizePolicy,
@@ -241,12 +241,12 @@ describe("an operation that would leave too few approvers", () => {
         );
     });
 
-    test("never passes, whatever is done in whatever order", () => {
+    test("never passes, whatever is done in whatever order", async () => {
         const step = fc.oneof(
             fc.integer({ min: 1, max: 8 }).map(raise),
             fc.integer({ min: 1, max: 6 }).map((index) => remove(`admin${index}`)),
         );
-        fc.assert(
+        await fc.assert(
             fc.property(fc.array(step, { maxLength: 12 }), fc.boolean(), (steps, requesterMayApprove) => {
                 let live = [1, 2, 3, 4, 5, 6].map((index) => `admin${index}`);
                 let value = 2;
@@ -271,5 +271,5 @@ describe("an operation that would leave too few approvers", () => {
 
 function ellipticKey(): string {
     const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-    return publicKey.export({ type: "spki", format: "pem" }).toString();
+    return publicKey.export({ type: "spki", format: "pem" });
 }

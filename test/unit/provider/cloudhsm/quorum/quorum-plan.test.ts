@@ -1,6 +1,6 @@
 /** What a policy asks of a cluster: what is raised at once, in which order, and what is left to people. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { getHighestQuorum, listAvailableAdmins } from "../../../../../provider/cloudhsm/quorum/lockout";
 import { planQuorum, type QuorumPlan } from "../../../../../provider/cloudhsm/quorum/quorum-plan";
 import {
@@ -161,8 +161,8 @@ describe("whoever follows the plan, whatever the cluster is like", () => {
         // Their keys are not what this is about.
         .filter((one) => validatePolicy(one).every(({ kind }) => kind === "key"));
 
-    test("lowers no value, and asks for no more approvals than there are who can give them", () => {
-        fc.assert(
+    test("lowers no value, and asks for no more approvals than there are who can give them", async () => {
+        await fc.assert(
             fc.property(wanted, state, (one, { users, values }) => {
                 const { directChanges, lockout } = planQuorum(one, { users, values });
                 if (lockout !== undefined) return;
@@ -181,8 +181,8 @@ describe("whoever follows the plan, whatever the cluster is like", () => {
         );
     });
 
-    test("may be killed after any value: the next plan continues, and nothing is set once quorum is", () => {
-        fc.assert(
+    test("may be killed after any value: the next plan continues, and nothing is set once quorum is", async () => {
+        await fc.assert(
             fc.property(wanted, state, fc.nat(3), (one, { users, values }, killed) => {
                 const { directChanges, lockout } = planQuorum(one, { users, values });
                 if (lockout !== undefined) return;
@@ -197,8 +197,8 @@ describe("whoever follows the plan, whatever the cluster is like", () => {
         );
     });
 
-    test("finds no quorum below the other values once its operations are done as well, nor on the way", () => {
-        fc.assert(
+    test("finds no quorum below the other values once its operations are done as well, nor on the way", async () => {
+        await fc.assert(
             fc.property(wanted, state, (one, { users, values }) => {
                 const { directChanges, lockout, changesToApprove } = planQuorum(one, { users, values });
                 // The cluster's own service may be left out of the policy.

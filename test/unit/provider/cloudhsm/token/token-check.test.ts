@@ -1,7 +1,7 @@
 /** What is refused before a token is signed, and before it is spent. */
 import { describe, expect, test } from "@jest/globals";
 import { sign } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     getTokenExpiry,
     validateToken,
@@ -204,7 +204,7 @@ describe("the file that spends a token", () => {
         expect([made.approvers, made.ignored.length]).toEqual([["admin2", "admin3"], 8]);
     });
 
-    test("counts approvers and nothing else, whatever is offered in whatever order", () => {
+    test("counts approvers and nothing else, whatever is offered in whatever order", async () => {
         // Signing is slow: each signature is made once.
         const good = approvers.map(of);
         const bad = approvers.map(({ username }, index) => ({
@@ -215,7 +215,7 @@ describe("the file that spends a token", () => {
             index: fc.nat(approvers.length - 1),
             kind: fc.constantFrom("good", "bad", "stranger"),
         });
-        fc.assert(
+        await fc.assert(
             fc.property(
                 fc.array(offer, { maxLength: 12 }),
                 fc.integer({ min: 2, max: 5 }),

@@ -1,6 +1,6 @@
 /** An adopted key neither lasts longer nor works again unseen: the decision, and the resource on the account. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { OutscaleAccount } from "../../../../../emulators/outscale";
 import { accessKey, type AccessKeyState } from "../../../../../provider/outscale/access-key/access-key";
 import { findRevivals, type Revival } from "../../../../../provider/outscale/access-key/adoption";
@@ -48,7 +48,7 @@ describe("what a key would get", () => {
         );
     });
 
-    test("what gets nothing works at no moment at which it did not", () => {
+    test("what gets nothing works at no moment at which it did not", async () => {
         const settings: fc.Arbitrary<KeySettings> = fc.record(
             {
                 state: fc.constantFrom("ACTIVE" as const, "INACTIVE" as const),
@@ -58,7 +58,7 @@ describe("what a key would get", () => {
         );
         const works = ({ state, expirationDate }: KeySettings, day: number): boolean =>
             state === "ACTIVE" && (expirationDate === undefined || after(day) < new Date(expirationDate));
-        fc.assert(
+        await fc.assert(
             fc.property(settings, settings, fc.integer({ min: 0, max: 9 }), (before, wanted, day) => {
                 if (findRevivals(before, wanted).length === 0 && works(wanted, day))
                     expect(works(before, day)).toBe(true);

@@ -1,6 +1,6 @@
 /** When a key is rotated and the one before it goes: properties over lifetimes, and days on which somebody deploys. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     canRemovePreviousKey,
     isRotationDue,
@@ -27,8 +27,8 @@ const rotations = fc
 /** Hours between one deployment and the next. */
 const pauses = fc.array(fc.integer({ min: 1, max: 800 }), { minLength: 1, maxLength: 60 });
 
-test("whoever deploys whenever: two keys at most, each with its overlap or to its own end, and none kept past both", () => {
-    fc.assert(
+test("whoever deploys whenever: two keys at most, each with its overlap or to its own end, and none kept past both", async () => {
+    await fc.assert(
         fc.property(rotations, pauses, ({ lifetime, rotateBefore, overlap }, hours) => {
             const life = { lifetime: `${lifetime}h`, rotateBefore: `${rotateBefore}h` };
             let now = START;

@@ -44,14 +44,14 @@ test.each<[string, CallKind, AttemptFailure, number, number, NextStep]>([
     expect(decideNextStep(kind, failure, tried, DEFAULT_RETRY_POLICY, random)).toEqual(expected);
 });
 
-test("every policy ends, and keeps its waits within its bounds", () => {
+test("every policy ends, and keeps its waits within its bounds", async () => {
     const policies = fc.record({
         retries: fc.integer({ min: 0, max: 10 }),
         baseMs: fc.integer({ min: 0, max: 5_000 }),
         jitterMs: fc.integer({ min: 0, max: 5_000 }),
         maxMs: fc.integer({ min: 0, max: 60_000 }),
     });
-    fc.assert(
+    await fc.assert(
         fc.property(policies, fc.double({ min: 0, max: 0.999, noNaN: true }), (policy, random) => {
             let tried = 0;
             for (;;) {

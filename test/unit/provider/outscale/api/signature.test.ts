@@ -51,8 +51,8 @@ describe("every part is signed", () => {
     });
 });
 
-test("never shows the secret key, and is 64 hexadecimal digits for any body", () => {
-    fc.assert(
+test("never shows the secret key, and is 64 hexadecimal digits for any body", async () => {
+    await fc.assert(
         fc.property(
             fc.string({ unit: "grapheme" }),
             fc.stringMatching(/^[A-Z0-9]{40}$/),

@@ -1,6 +1,6 @@
 /** The access decision against the emulated service's own enforcement, which shares no code with it. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AccountState, OutscaleAccount } from "../../../../../emulators/outscale";
 import { decideAccess, type Verdict } from "../../../../../provider/outscale/lockout/access-decision";
 import { toAccountAccess } from "../../../../../provider/outscale/lockout/account-access";
@@ -122,9 +122,9 @@ function ask({ rules, deleted, who, sourceAddress, day, known }: Scene): {
     };
 }
 
-test("with every authority's certificate known, it decides as the service does", () => {
+test("with every authority's certificate known, it decides as the service does", async () => {
     const seen = { admitted: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
         fc.property(scene, (each) => {
             const { verdict, admitted } = ask({ ...each, known: AUTHORITIES });
             expect(verdict).toBe(admitted ? "admitted" : "refused");
@@ -135,9 +135,9 @@ test("with every authority's certificate known, it decides as the service does",
     expect(Math.min(seen.admitted, seen.refused)).toBeGreaterThan(60);
 });
 
-test("with some certificates not known, it never contradicts the service", () => {
+test("with some certificates not known, it never contradicts the service", async () => {
     let undetermined = 0;
-    fc.assert(
+    await fc.assert(
         fc.property(scene, (each) => {
             const { verdict, admitted } = ask(each);
             if (verdict === "undetermined") undetermined += 1;

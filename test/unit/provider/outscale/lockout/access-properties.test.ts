@@ -1,6 +1,6 @@
 /** The access decision against a second, naive formulation, which tries every address of small ranges bit by bit. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     decideAccess,
     type AccessRule,
@@ -131,9 +131,9 @@ function asRule({ authorities, cns, ranges, pending }: PlainRule, index: number)
     };
 }
 
-test("agrees with it on the verdict, and on the rules that admit", () => {
+test("agrees with it on the verdict, and on the rules that admit", async () => {
     const seen = new Map<Verdict, number>();
-    fc.assert(
+    await fc.assert(
         fc.property(
             fc.array(plainRule, { maxLength: 5 }),
             fc.option(fc.constantFrom(...(Object.keys(FACTS) as Who[])), { nil: undefined }),
@@ -191,9 +191,9 @@ test("agrees with it on the verdict, and on the rules that admit", () => {
     }
 });
 
-test("one more rule never takes access away, and one less never gives any", () => {
+test("one more rule never takes access away, and one less never gives any", async () => {
     const rank = { refused: 0, undetermined: 1, admitted: 2 } as const;
-    fc.assert(
+    await fc.assert(
         fc.property(fc.array(plainRule, { maxLength: 4 }), plainRule, range, (plain, more, source) => {
             const identity = {
                 name: "alice",

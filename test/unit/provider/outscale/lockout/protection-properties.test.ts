@@ -1,6 +1,6 @@
 /** What holds of the guard for any rules, any change and anybody. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     decideAccess,
     type AccessRule,
@@ -84,8 +84,8 @@ const inSource = (sample: string, { sourceIp }: Identity): boolean =>
 const samplesOf = (identity: Identity): Identity[] =>
     SAMPLES.filter((sample) => inSource(sample, identity)).map((sourceIp) => ({ ...identity, sourceIp }));
 
-test("whoever is not reported is admitted after from every address that admitted before", () => {
-    fc.assert(
+test("whoever is not reported is admitted after from every address that admitted before", async () => {
+    await fc.assert(
         fc.property(change, fc.array(who, { minLength: 1, maxLength: 3 }), (each, people) => {
             const { before, after } = sides(each);
             const all = identities(people);
@@ -102,9 +102,9 @@ test("whoever is not reported is admitted after from every address that admitted
     );
 });
 
-test("reports exactly those who lose a rule that may admit them, and an address that is not surely admitted after", () => {
+test("reports exactly those who lose a rule that may admit them, and an address that is not surely admitted after", async () => {
     let reports = 0;
-    fc.assert(
+    await fc.assert(
         fc.property(change, who, (each, person) => {
             const { before, after } = sides(each);
             const [identity] = identities([person]);
@@ -131,8 +131,8 @@ test("reports exactly those who lose a rule that may admit them, and an address 
     expect(reports).toBeGreaterThan(20);
 });
 
-test("a change that only adds rules locks nobody out, in whatever order they come", () => {
-    fc.assert(
+test("a change that only adds rules locks nobody out, in whatever order they come", async () => {
+    await fc.assert(
         fc.property(
             fc.array(plain, { maxLength: 4 }),
             fc.array(plain),
@@ -147,8 +147,8 @@ test("a change that only adds rules locks nobody out, in whatever order they com
     );
 });
 
-test("no identities, no lock-outs; and each is judged by itself", () => {
-    fc.assert(
+test("no identities, no lock-outs; and each is judged by itself", async () => {
+    await fc.assert(
         fc.property(change, fc.array(who, { maxLength: 3 }), (each, people) => {
             const { before, after } = sides(each);
             const all = identities(people);
@@ -161,7 +161,7 @@ test("no identities, no lock-outs; and each is judged by itself", () => {
     );
 });
 
-test("whom to spare: everyone wanted, and nobody who is not wanted by name", () => {
+test("whom to spare: everyone wanted, and nobody who is not wanted by name", async () => {
     const person: fc.Arbitrary<ProtectedIdentity> = fc.record({
         name: fc.constantFrom("a", "b", "c"),
         sourceIp: fc.constantFrom(undefined, "192.0.2.7"),
@@ -169,7 +169,7 @@ test("whom to spare: everyone wanted, and nobody who is not wanted by name", () 
         authorityPems: fc.constantFrom<readonly string[]>([], ["ca"]),
     });
     const people = fc.uniqueArray(person, { selector: ({ name }) => name });
-    fc.assert(
+    await fc.assert(
         fc.property(people, people, (last, wanted) => {
             const spared = withPreviousCertificates(last, wanted);
             expect(spared.slice(0, wanted.length)).toEqual(wanted);

@@ -1,6 +1,6 @@
 /** The table's rows against the emulated service's own enforcement, for random accounts and changes. */
 import { beforeAll, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AccountState } from "../../../../../emulators/outscale";
 import { markRefused } from "../../../../../provider/outscale/certificates/admission";
 import { toCertificateRules } from "../../../../../provider/outscale/certificates/update-list";
@@ -305,9 +305,9 @@ function assertLeavers({ before, after, others }: Scene, result: AccessResult | 
 test.each([
     ["AccountMfa", previewComponent],
     ["a plan", previewPlan],
-])("the rows of %s are exactly the callers whose answer changes", (_title, preview) => {
+])("the rows of %s are exactly the callers whose answer changes", async (_title, preview) => {
     const seen = { losses: 0, gains: 0, neither: 0, leavers: 0 };
-    fc.assert(
+    await fc.assert(
         fc.property(scenes, (scene) => {
             const result = preview(scene);
             assertExact(

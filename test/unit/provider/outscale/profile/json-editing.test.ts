@@ -1,6 +1,6 @@
 /** The text of a profile file: one profile changes, every other byte stays. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import {
     EMPTY_PROFILE_FILE,
@@ -72,8 +72,8 @@ const value = fc.record({ access_key: fc.string(), list: fc.array(fc.string(), {
 const parsed = (text: string): unknown => JSON.parse(text.replace(/^\uFEFF/, ""));
 
 describe("in any file", () => {
-    test("a profile that is put in and removed leaves the very bytes", () => {
-        fc.assert(
+    test("a profile that is put in and removed leaves the very bytes", async () => {
+        await fc.assert(
             fc.property(parts, fc.string(), value, (given, name, profile) => {
                 fc.pre(given.profiles.every((each) => each.name !== name));
                 const before = textOf(given);
@@ -90,8 +90,8 @@ describe("in any file", () => {
         );
     });
 
-    test("putting in only adds, in one place", () => {
-        fc.assert(
+    test("putting in only adds, in one place", async () => {
+        await fc.assert(
             fc.property(parts, fc.string(), value, (given, name, profile) => {
                 fc.pre(given.profiles.every((each) => each.name !== name));
                 const before = textOf(given);
@@ -106,8 +106,8 @@ describe("in any file", () => {
         );
     });
 
-    test("a profile that is there changes in its value alone, and is given back to the byte", () => {
-        fc.assert(
+    test("a profile that is there changes in its value alone, and is given back to the byte", async () => {
+        await fc.assert(
             fc.property(parts, value, fc.nat(3), (given, profile, which) => {
                 fc.pre(given.profiles.length > 0);
                 const index = which % given.profiles.length;
@@ -128,8 +128,8 @@ describe("in any file", () => {
         );
     });
 
-    test("whichever is removed, the others keep their bytes and their order", () => {
-        fc.assert(
+    test("whichever is removed, the others keep their bytes and their order", async () => {
+        await fc.assert(
             fc.property(parts, fc.nat(3), (given, which) => {
                 fc.pre(given.profiles.length > 0);
                 const gone = given.profiles[which % given.profiles.length]?.name ?? "";
@@ -144,8 +144,8 @@ describe("in any file", () => {
         );
     });
 
-    test("others that come and go between change nothing of that", () => {
-        fc.assert(
+    test("others that come and go between change nothing of that", async () => {
+        await fc.assert(
             fc.property(parts, value, value, (given, one, two) => {
                 fc.pre(given.profiles.every(({ name }) => name !== "one" && name !== "two"));
                 const before = textOf(given);

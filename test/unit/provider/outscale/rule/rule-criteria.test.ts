@@ -1,6 +1,6 @@
 /** When one rule admits somebody whom another does not: by tables, and against the access decision itself. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decideAccess, type AccessRule } from "../../../../../provider/outscale/lockout/access-decision";
 import {
     findNarrowedCriteria,
@@ -127,9 +127,9 @@ describe("against the access decision", () => {
                 .map((address) => `${who ?? "nobody"} from ${address}`),
         );
 
-    test("who is admitted by a rule that is not wider was admitted before", () => {
+    test("who is admitted by a rule that is not wider was admitted before", async () => {
         const seen = { wider: 0, narrower: 0, alike: 0 };
-        fc.assert(
+        await fc.assert(
             fc.property(criteria, criteria, (before, after) => {
                 const isWider = findWidenedCriteria(before, after).length > 0;
                 const isNarrower = findNarrowedCriteria(before, after).length > 0;
@@ -149,8 +149,8 @@ describe("against the access decision", () => {
         expect(seen.narrower).toBeGreaterThan(10);
     });
 
-    test("one entry more, or a criterion less, is wider", () => {
-        fc.assert(
+    test("one entry more, or a criterion less, is wider", async () => {
+        await fc.assert(
             fc.property(criteria, fc.constantFrom("caIds", "cns", "ipRanges"), (full, criterion) => {
                 fc.pre(full[criterion].length > 0);
                 const [left] = full[criterion];

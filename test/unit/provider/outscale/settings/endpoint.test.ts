@@ -53,8 +53,8 @@ test.each([
     expect(error.message).not.toContain("hidden");
 });
 
-test("normalising again changes nothing", () => {
-    fc.assert(
+test("normalising again changes nothing", async () => {
+    await fc.assert(
         fc.property(fc.webUrl({ validSchemes: ["https"] }), (url) => {
             const once = at(url).endpoint;
             expect(once).toMatch(/^https:\/\/.*\/api\/v1$/);

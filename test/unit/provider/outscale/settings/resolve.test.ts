@@ -97,7 +97,7 @@ test("single values come from the first place that has them, whatever the key ca
     });
 });
 
-test("the two halves of a key never come from different places", () => {
+test("the two halves of a key never come from different places", async () => {
     const values = fc.record(
         {
             accessKeyId: fc.constant("AK-1"),
@@ -111,7 +111,7 @@ test("the two halves of a key never come from different places", () => {
         },
         { requiredKeys: [] },
     );
-    fc.assert(
+    await fc.assert(
         fc.property(values, ({ accessKeyId, secretKeyId, access_key, secret_key, ...environment }) => {
             const given: Given = {
                 arguments: { accessKeyId, secretKeyId },
@@ -308,9 +308,9 @@ test.each([
     expect(error.message).not.toContain(value.slice(0, 20));
 });
 
-test("no malformed profile file ever shows its secret", () => {
+test("no malformed profile file ever shows its secret", async () => {
     const good = JSON.stringify({ default: { access_key: "AK-SECRET", secret_key: "SK-SECRET" } });
-    fc.assert(
+    await fc.assert(
         fc.property(fc.nat(good.length), fc.constantFrom("", '"', "{", "x", "\n"), (at, inserted) => {
             const text = good.slice(0, at) + inserted + good.slice(at + 1);
             try {

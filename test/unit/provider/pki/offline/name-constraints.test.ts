@@ -1,6 +1,6 @@
 /** Which names stand below name constraints, and which texts are DNS names. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { element, sequence } from "../../../../../provider/pki/x509/der-writer";
 import { isDnsName, normaliseIp } from "../../../../../provider/pki/offline/general-names";
 import {
@@ -34,8 +34,8 @@ describe("DNS names", () => {
     const label = fc.stringMatching(/^[a-z]([a-z0-9]{0,6}[a-z0-9])?$/);
     const domain = fc.array(label, { minLength: 1, maxLength: 4 }).map((labels) => labels.join("."));
 
-    test("a domain holds itself and what has labels more to the left, and no name that only ends like it", () => {
-        fc.assert(
+    test("a domain holds itself and what has labels more to the left, and no name that only ends like it", async () => {
+        await fc.assert(
             fc.property(domain, fc.array(label, { maxLength: 3 }), label, (tree, labels, glued) => {
                 expect(isInSubtree([...labels, tree].join("."), tree)).toBe(true);
                 expect(isInSubtree(`${glued}${tree}`, tree)).toBe(false);

@@ -1,7 +1,7 @@
 /** The offline decision over proper chains and over chains wrong in one way. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import type { JsonNameParams } from "@peculiar/x509";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     readCommonName,
     findAuthorityProblem,
@@ -33,8 +33,8 @@ describe("verifyClientCertificate", () => {
         expect(table.length).toBeGreaterThan(35);
     });
 
-    test("trusts exactly while both are valid", () => {
-        fc.assert(
+    test("trusts exactly while both are valid", async () => {
+        await fc.assert(
             fc.property(fc.integer({ min: -30 * 24, max: 30 * 24 }), (hours) => {
                 const at = daysFromNow(hours / 24);
                 const trusted = at >= daysFromNow(-10) && at < daysFromNow(10);
@@ -54,8 +54,8 @@ describe("verifyClientCertificate", () => {
         expect(verdict.reason).toContain("an invalid date");
     });
 
-    test("does not trust malformed text, and does not throw", () => {
-        fc.assert(
+    test("does not trust malformed text, and does not throw", async () => {
+        await fc.assert(
             fc.property(fc.string(), (text) => {
                 expect(verifyClientCertificate(text, ca.pem, NOW).trusted).toBe(false);
                 expect(verifyClientCertificate(alice.pem, text, NOW).trusted).toBe(false);
@@ -63,9 +63,9 @@ describe("verifyClientCertificate", () => {
         );
     });
 
-    test("does not trust a certificate of which any octet was changed, and does not throw", () => {
+    test("does not trust a certificate of which any octet was changed, and does not throw", async () => {
         const der = Buffer.from(alice.pem.replace(/-----[A-Z ]+-----/g, ""), "base64");
-        fc.assert(
+        await fc.assert(
             fc.property(fc.nat({ max: der.length - 1 }), fc.integer({ min: 1, max: 255 }), (index, mask) => {
                 const changed = Buffer.from(der);
                 changed.writeUInt8(changed.readUInt8(index) ^ mask, index);

@@ -1,6 +1,6 @@
 /** The writer of DER, against the reader and by hand. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     parseChildren,
     parseElements,
@@ -42,9 +42,9 @@ test("puts the members of a set in the order of their octets", () => {
 });
 
 describe("is read back", () => {
-    test("object identifiers", () => {
+    test("object identifiers", async () => {
         const arcs = fc.array(fc.integer({ min: 0, max: 0x7fff_ffff }), { minLength: 1, maxLength: 8 });
-        fc.assert(
+        await fc.assert(
             fc.property(fc.nat(2), fc.nat(39), arcs, (first, second, rest) => {
                 const dotted = [first, second, ...rest].join(".");
                 const [read] = parseElements(write.oid(dotted));
@@ -54,8 +54,8 @@ describe("is read back", () => {
         );
     });
 
-    test("sequences and texts of any length", () => {
-        fc.assert(
+    test("sequences and texts of any length", async () => {
+        await fc.assert(
             fc.property(fc.array(fc.string({ unit: "binary" })), (texts) => {
                 const read = parseChildren(write.sequence(...texts.map(write.bmpString)));
                 expect(read.map(decodeString)).toEqual(texts);

@@ -67,7 +67,7 @@ describe("encryption", () => {
         const key = await generatePrivateKey("EC-P256");
         expect(decryptPrivateKey(await encryptPrivateKey(key, "zwölf zeiche"), "zwölf zeiche")).toBe(key);
         const older = createPrivateKey(key).export({ ...PKCS8, cipher: "aes-256-cbc", passphrase: "x" });
-        expect(decryptPrivateKey(older.toString(), "x")).toBe(key);
+        expect(decryptPrivateKey(older, "x")).toBe(key);
     });
 
     test("refuses a file that is not encrypted", async () => {
@@ -81,13 +81,9 @@ describe("encryption", () => {
 describe("reading", () => {
     test("every usual form of a key is brought to PKCS#8", () => {
         const ec = generateKeyPairSync("ec", { namedCurve: "prime256v1" }).privateKey;
-        expect(normalisePrivateKey(ec.export({ type: "sec1", format: "pem" }).toString())).toBe(
-            ec.export(PKCS8),
-        );
+        expect(normalisePrivateKey(ec.export({ type: "sec1", format: "pem" }))).toBe(ec.export(PKCS8));
         const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
-        expect(normalisePrivateKey(rsa.export({ type: "pkcs1", format: "pem" }).toString())).toBe(
-            rsa.export(PKCS8),
-        );
+        expect(normalisePrivateKey(rsa.export({ type: "pkcs1", format: "pem" }))).toBe(rsa.export(PKCS8));
     });
 
     test.each<[string, string, RegExp]>([
@@ -97,15 +93,15 @@ describe("reading", () => {
             "-----BEGIN ENCRYPTED PRIVATE KEY-----\n",
             /is encrypted\. Instead, give the path/,
         ],
-        ["Ed25519", String(generateKeyPairSync("ed25519").privateKey.export(PKCS8)), /not supported/],
+        ["Ed25519", generateKeyPairSync("ed25519").privateKey.export(PKCS8), /not supported/],
         [
             "another curve",
-            String(generateKeyPairSync("ec", { namedCurve: "secp256k1" }).privateKey.export(PKCS8)),
+            generateKeyPairSync("ec", { namedCurve: "secp256k1" }).privateKey.export(PKCS8),
             /not supported/,
         ],
         [
             "a short RSA key",
-            String(generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export(PKCS8)),
+            generateKeyPairSync("rsa", { modulusLength: 1024 }).privateKey.export(PKCS8),
             /not supported/,
         ],
     ])("refuses %s without echo", (_title, text, message) => {

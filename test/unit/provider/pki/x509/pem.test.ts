@@ -1,7 +1,7 @@
 /** PEM text: one certificate, by meaning, and never echoed. */
 import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import {
     CERTIFICATE_REQUEST,
@@ -36,10 +36,10 @@ const wrap = (content: string, label = "CERTIFICATE") =>
     `-----BEGIN ${label}-----\n${content}\n-----END ${label}-----\n`;
 
 describe("decodeCertificatePem", () => {
-    test("gives the DER, whatever the white space and the text around", () => {
+    test("gives the DER, whatever the white space and the text around", async () => {
         const der = Buffer.from(body, "base64");
         const space = fc.stringMatching(/^[ \t\r\n]{0,3}$/);
-        fc.assert(
+        await fc.assert(
             fc.property(
                 fc.array(space, { minLength: 1 }),
                 fc.constantFrom("", "subject=CN = x\r\n", "\uFEFF"),

@@ -1,7 +1,7 @@
 /** PKCS#12 files as OpenSSL inside of Node opens them, and keys derived as published examples say. */
 import { createSecureContext } from "node:tls";
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseChildren, parseElements } from "../../../../../provider/pki/x509/der";
 import { generatePrivateKey, KEY_ALGORITHMS } from "../../../../../provider/pki/x509/keys";
 import {
@@ -71,7 +71,7 @@ describe.each(PKCS12_ENCRYPTIONS)("%s", (encryption) => {
     test("opens by its password and no other", async () => {
         const password = fc.string({ unit: "grapheme-ascii", minLength: 1, maxLength: 128 });
         await fc.assert(
-            fc.asyncProperty(password, password, async (own, other) => {
+            fc.property(password, password, async (own, other) => {
                 const pfx = await createPkcs12(contents({ encryption, password: own }));
                 expect(opens(pfx, own)).toBe(true);
                 expect(opens(pfx, other)).toBe(own === other);
@@ -86,7 +86,7 @@ describe.each(PKCS12_ENCRYPTIONS)("%s", (encryption) => {
         const [content] = parseElements(wrapper?.content ?? pfx);
         const authenticated = content?.content ?? pfx;
         const start = pfx.indexOf(authenticated);
-        fc.assert(
+        await fc.assert(
             fc.property(
                 fc.nat(authenticated.length - 1),
                 fc.integer({ min: 1, max: 255 }),

@@ -1,7 +1,7 @@
 /** What a certificate request must be: for a strong key, signed by that key, and nothing else in the text. */
 import { webcrypto } from "node:crypto";
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import "reflect-metadata";
 import { Pkcs10CertificateRequestGenerator } from "@peculiar/x509";
 import { PortcullisError } from "../../../../../provider/shared/errors";
@@ -88,11 +88,11 @@ describe("refuses", () => {
         expect(problemOf(wrap(forged))).toBe(`csrPem: ${NO_REQUEST}`);
     });
 
-    test("a change of any octet of what is signed", () => {
+    test("a change of any octet of what is signed", async () => {
         const [information] = parseChildren(der);
         const signed = information?.raw ?? Buffer.alloc(0);
         const start = der.indexOf(signed);
-        fc.assert(
+        await fc.assert(
             fc.property(fc.nat(signed.length - 1), fc.integer({ min: 1, max: 255 }), (index, change) => {
                 const forged = Buffer.from(der);
                 const at = start + index;

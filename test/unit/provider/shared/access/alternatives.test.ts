@@ -1,6 +1,6 @@
 /** Entries with lists of alternatives, against the same entries multiplied out, and what their rows and records hold. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describeGate, type TrustingRole } from "../../../../../components/aws/federated-credentials/access";
 import { markSecrets } from "../../../../../components/shared/access/secret-entries";
 import { restrictEntry, toAnyOf } from "../../../../../provider/shared/access/alternatives";
@@ -81,7 +81,7 @@ const gates = fc
         ),
     );
 
-test("lists are compared as their combinations are", () => {
+test("lists are compared as their combinations are", async () => {
     const items = fc.subarray(["ada", "bob", "10.0.0.9/32", "10.0.1.0/24"], { maxLength: 2 });
     const decide = (deployed: Gate, planned: Gate, protect: string[]) => {
         const [change] = compareGates([deployed], [planned], now);
@@ -101,7 +101,7 @@ test("lists are compared as their combinations are", () => {
             warnings: results.at(-1)?.warnings?.length,
         };
     };
-    fc.assert(
+    await fc.assert(
         fc.property(gates, gates, items, (deployed, planned, protect) => {
             expect(decide(deployed, planned, protect)).toEqual(
                 decide(toGate(expand(deployed.entries)), toGate(expand(planned.entries)), protect),

@@ -1,6 +1,6 @@
 /** Checks the comparison of wildcard patterns against regular expressions over all short texts. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     containsPattern,
     parsePattern,
@@ -16,8 +16,8 @@ const pattern = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), maxLength
 const toRegExp = (text: string) => new RegExp(`^${text.replaceAll("*", ".*").replaceAll("?", ".")}$`);
 const listMatches = (text: string) => TEXTS.filter((candidate) => toRegExp(text).test(candidate));
 
-test("patterns overlap exactly if a text matches both", () => {
-    fc.assert(
+test("patterns overlap exactly if a text matches both", async () => {
+    await fc.assert(
         fc.property(pattern, pattern, (a, b) => {
             const expected = listMatches(a).some((text) => toRegExp(b).test(text));
             expect(patternsOverlap(parsePattern(a), parsePattern(b))).toBe(expected);
@@ -25,8 +25,8 @@ test("patterns overlap exactly if a text matches both", () => {
     );
 });
 
-test("a pattern is never said to contain one that matches more", () => {
-    fc.assert(
+test("a pattern is never said to contain one that matches more", async () => {
+    await fc.assert(
         fc.property(pattern, pattern, (outer, inner) => {
             const hasOtherMatch = listMatches(inner).some((text) => !toRegExp(outer).test(text));
             expect(hasOtherMatch && containsPattern(parsePattern(outer), parsePattern(inner))).toBe(false);
@@ -34,8 +34,8 @@ test("a pattern is never said to contain one that matches more", () => {
     );
 });
 
-test("a pattern contains exactly the texts that it matches", () => {
-    fc.assert(
+test("a pattern contains exactly the texts that it matches", async () => {
+    await fc.assert(
         fc.property(pattern, fc.constantFrom(...listTexts(4)), (outer, text) => {
             expect(containsPattern(parsePattern(outer), toLiteralPattern(text))).toBe(
                 toRegExp(outer).test(text),

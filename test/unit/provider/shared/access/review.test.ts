@@ -1,6 +1,6 @@
 /** Checks which changes of a gate are refused, shown or passed in silence, and that each remedy works. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { admitsCaller } from "../../../../../provider/shared/access/admits";
 import type { Entry, Gate } from "../../../../../provider/shared/access/gate";
 import type { ReviewRequest } from "../../../../../provider/shared/access/review";
@@ -224,7 +224,7 @@ test("control characters in names do not reach the terminal", () => {
     expect([...tables, refusal?.message].join("\n")).not.toContain("\u001B");
 });
 
-test("refuses exactly if no address keeps access, or a protected one loses it", () => {
+test("refuses exactly if no address keeps access, or a protected one loses it", async () => {
     const addresses = Array.from({ length: 16 }, (_, host) => host);
     const block = fc.tuple(fc.nat(15), fc.integer({ min: 29, max: 32 }));
     const blocks = fc.array(block, { maxLength: 3 });
@@ -232,7 +232,7 @@ test("refuses exactly if no address keeps access, or a protected one loses it", 
         list.some(([base, bits]) => base >> (32 - bits) === host >> (32 - bits));
     const toEntries = (list: [number, number][]) =>
         list.map(([base, bits], index) => range(`client${index}`, `10.0.0.${base}/${bits}`));
-    fc.assert(
+    await fc.assert(
         fc.property(blocks, blocks, fc.option(fc.nat(15)), (before, after, host) => {
             const protect = host === null ? [] : [`10.0.0.${host}`];
             const isTotal =

@@ -1,6 +1,6 @@
 /** Holds the comparison of statements against one that lists every pair of an action and a resource. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     addDeployedRights,
     describeRights,
@@ -42,8 +42,8 @@ const listPairs = (rights: readonly Right[]) =>
         );
 const toSet = (pairs: readonly unknown[]) => new Set(pairs.map(String));
 
-test("the normal form has the same pairs, however they are divided into statements", () => {
-    fc.assert(
+test("the normal form has the same pairs, however they are divided into statements", async () => {
+    await fc.assert(
         fc.property(statements, (rights) => {
             const singles = rights.flatMap((right) =>
                 right.actions.flatMap((action) =>
@@ -60,8 +60,8 @@ test("the normal form has the same pairs, however they are divided into statemen
     );
 });
 
-test("the difference has exactly the pairs that the other side lacks, or does not imply", () => {
-    fc.assert(
+test("the difference has exactly the pairs that the other side lacks, or does not imply", async () => {
+    await fc.assert(
         fc.property(statements, statements, (rights, others) => {
             const [own, known] = [listPairs(rights), listPairs(others)];
             const isImplied = ([action, resource, proviso]: (typeof own)[number]) =>

@@ -1,6 +1,6 @@
 /** What the table says when a role's statements, denials or boundary become wider or narrower. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareGates } from "../../../../../provider/shared/access/compare";
 import { compareRoles } from "../../../../../provider/shared/access/entry-rights";
 import type { Entry } from "../../../../../provider/shared/access/gate";
@@ -106,7 +106,7 @@ test.each<[Statement[], Statement[], string]>([
     ).toBe(text);
 });
 
-test("the difference has each request that only its side allows, and none that its side does not", () => {
+test("the difference has each request that only its side allows, and none that its side does not", async () => {
     const pick = (...items: string[]) => fc.subarray(items, { minLength: 1 });
     const statement = fc
         .tuple(
@@ -139,7 +139,7 @@ test("the difference has each request that only its side allows, and none that i
             return holds && like(actions, action) && !like(NotAction, action);
         });
     const statements = fc.array(statement, { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
         fc.property(statements, statements, (own, others) => {
             const rest = subtractIncluded(own, others).filter(isStatement);
             return ["a:x", "a:y", "b:x", "b:y", "c:x"].every((action) =>

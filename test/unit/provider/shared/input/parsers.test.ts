@@ -1,5 +1,5 @@
 /** JSON and YAML from users: what is accepted, and what an error says about the rest. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "@jest/globals";
 import { parse, stringify } from "yaml";
 import { parseJson } from "../../../../../provider/shared/input/json";
@@ -17,7 +17,7 @@ function succeeds(action: () => unknown): boolean {
 }
 
 describe("JSON", () => {
-    test("is accepted exactly when JSON.parse accepts it", () => {
+    test("is accepted exactly when JSON.parse accepts it", async () => {
         const insert = fc.constantFrom(
             "",
             ",",
@@ -36,7 +36,7 @@ describe("JSON", () => {
             "\t",
             ":",
         );
-        fc.assert(
+        await fc.assert(
             fc.property(fc.json({ maxDepth: 3 }), fc.nat(), fc.nat(1), insert, (json, place, cut, added) => {
                 const at = place % json.length;
                 const text = json.slice(0, at) + added + json.slice(at + cut);
@@ -76,8 +76,8 @@ describe("JSON", () => {
 });
 
 describe("YAML", () => {
-    test("has the value that the library gives it, with aliases", () => {
-        fc.assert(
+    test("has the value that the library gives it, with aliases", async () => {
+        await fc.assert(
             fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
                 const text = stringify({ first: value, again: [value] });
                 expect(parseYaml(text, "It")).toEqual(parse(text));

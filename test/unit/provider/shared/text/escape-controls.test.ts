@@ -1,6 +1,6 @@
 /** Other people's words on a terminal: every character that would steer it is shown by its code, and the rest stays. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import { escapeMultiline, escapeControls } from "../../../../../provider/shared/text/escape-controls";
 
@@ -13,8 +13,8 @@ test("what would steer a terminal is shown by its code", () => {
     expect(escapeMultiline("one\r\ntwo")).toBe("one\ntwo");
 });
 
-test("no text has any of it left, and one that had none is as it was", () => {
-    fc.assert(
+test("no text has any of it left, and one that had none is as it was", async () => {
+    await fc.assert(
         fc.property(fc.string({ unit: "binary" }), (text) => {
             const shown = escapeControls(text);
             expect(shown).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u);

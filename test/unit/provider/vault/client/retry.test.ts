@@ -1,6 +1,6 @@
 /** Which failed calls are made again: never one that would do something else the second time. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canRetry, getRetryDelayMs, type FailedAttempt } from "../../../../../provider/vault/client/retry";
 
 const answer = (status: number): FailedAttempt => ({ kind: "httpError", status, serverMessages: [] });
@@ -45,7 +45,9 @@ test("what may be over soon is tried again", () => {
     expect(canRetry(answer(400), { atMostOnce: false, retryStatuses: [403] })).toBe(false);
 });
 
-test("waits grow to 2 seconds and no further", () => {
+test("waits grow to 2 seconds and no further", async () => {
     expect([1, 2, 3, 4, 5, 50].map(getRetryDelayMs)).toEqual([250, 500, 1_000, 2_000, 2_000, 2_000]);
-    fc.assert(fc.property(fc.integer({ min: 1, max: 10_000 }), (tried) => getRetryDelayMs(tried) <= 2_000));
+    await fc.assert(
+        fc.property(fc.integer({ min: 1, max: 10_000 }), (tried) => getRetryDelayMs(tried) <= 2_000),
+    );
 });

@@ -1,6 +1,6 @@
 /** Who is an administrator by a certificate, and who may go: the last one who works never. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     matchAdministrator,
     findAdministratorsToRemove,
@@ -166,7 +166,7 @@ describe("who goes", () => {
         );
     });
 
-    test("whatever the change: somebody stays who was there and whose time it is, or was seen, or it is refused", () => {
+    test("whatever the change: somebody stays who was there and whose time it is, or was seen, or it is refused", async () => {
         const certificates = [holders.alice, holders.bob, holders.expired, holders.early].map(
             ({ certificatePem }) => certificatePem,
         );
@@ -178,7 +178,7 @@ describe("who goes", () => {
             }),
             { selector: ({ name }) => name, minLength: 1 },
         );
-        fc.assert(
+        await fc.assert(
             fc.property(anybody, anybody, fc.option(fc.nat(), { nil: undefined }), (last, wanted, index) => {
                 const present = index === undefined ? undefined : wanted[index % wanted.length];
                 const stays = (x: Administrator) =>

@@ -1,6 +1,6 @@
 /** Which autopilot settings are accepted, with what is made of them, and why others are refused. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     CLUSTER_SIZES,
     resolveAutopilot,
@@ -118,8 +118,8 @@ test("both faults are named at once", () => {
     });
 });
 
-test("whatever is accepted keeps a majority of 3 or more, and waits 2 to 15 minutes", () => {
-    fc.assert(
+test("whatever is accepted keeps a majority of 3 or more, and waits 2 to 15 minutes", async () => {
+    await fc.assert(
         fc.property(
             fc.constantFrom(...CLUSTER_SIZES),
             fc.integer({ min: 1, max: 5_000 }),

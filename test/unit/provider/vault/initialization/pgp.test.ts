@@ -1,6 +1,6 @@
 /** PGP public keys as they are given: read into one form, private keys never echoed, unusable ones seen beforehand. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import {
     normalisePgpKey,
@@ -75,9 +75,9 @@ describe("reading", () => {
         if (text.length > 24) expect(error.message).not.toContain(text.slice(30, 54).trim() || text);
     });
 
-    test("a key of which a part is lost or changed is never read as another one, and nothing but a refusal is thrown", () => {
+    test("a key of which a part is lost or changed is never read as another one, and nothing but a refusal is thrown", async () => {
         const bytes = Buffer.from(parsePgpKey(HOLDER_A.armored).base64, "base64");
-        fc.assert(
+        await fc.assert(
             fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 0, max: 255 }), (length, value) => {
                 const cut = bytes.subarray(0, length);
                 const changed = Buffer.from(bytes);

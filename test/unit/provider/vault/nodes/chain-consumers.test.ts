@@ -60,7 +60,7 @@ const requirePolicy = (depth: number, ...extra: Extension[]): Wishes => ({
     extra: [extension(EXTENSION.policyConstraints, sequence(implicit(0, Buffer.of(depth)))), ...extra],
 });
 const createKey = (namedCurve: string) =>
-    generateKeyPairSync("ec", { namedCurve }).privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+    generateKeyPairSync("ec", { namedCurve }).privateKey.export({ type: "pkcs8", format: "pem" });
 
 let root: Made, middle: Made, leaf: Made;
 const issueRoot = (wishes: Wishes = {}) => authority({ subject: named("root"), ...wishes }, root.key);

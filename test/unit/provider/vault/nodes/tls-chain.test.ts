@@ -93,9 +93,7 @@ test("a chain in order, and one with its root behind it", async () => {
 describe("a leaf", () => {
     const ANEW = "Issue a new certificate.";
     const curve = (namedCurve: string) =>
-        generateKeyPairSync("ec", { namedCurve })
-            .privateKey.export({ type: "pkcs8", format: "pem" })
-            .toString();
+        generateKeyPairSync("ec", { namedCurve }).privateKey.export({ type: "pkcs8", format: "pem" });
     const WEAK = `certificate: Its key must be RSA of at least 2048 bits, P-256, P-384, P-521 or Ed25519. ${ANEW}`;
 
     test.each<[string, Wishes, string[]]>([

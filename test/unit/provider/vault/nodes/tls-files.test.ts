@@ -133,7 +133,7 @@ describe("refused", () => {
         const encrypted = createPrivateKey(good.privateKey).export({
             ...({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "secret" } as const),
         });
-        for (const unusable of [encrypted.toString(), "vault.key", ""]) {
+        for (const unusable of [encrypted, "vault.key", ""]) {
             expect(said(unusable)).toEqual([
                 {
                     property: "privateKey",

@@ -1,7 +1,7 @@
 /** What is read a second time, to be sent on: never whole where it is another object. */
 import { createHash } from "node:crypto";
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Manifest } from "../../../../../provider/vault/snapshot/manifest";
 import type { ObjectStore } from "../../../../../provider/shared/bucket/store";
 import { streamVerifiedSnapshot } from "../../../../../workloads/vault/snapshot-jobs/verify";
@@ -57,7 +57,7 @@ const sizes = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLengt
 
 test("the same object comes whole, in whatever chunks", async () => {
     await fc.assert(
-        fc.asyncProperty(content, sizes, async (bytes, parts) => {
+        fc.property(content, sizes, async (bytes, parts) => {
             const { whole, failed } = await came(bytes, parts, manifestOf(bytes));
             expect(failed).toBe(false);
             expect(whole.equals(bytes)).toBe(true);
@@ -67,7 +67,7 @@ test("the same object comes whole, in whatever chunks", async () => {
 
 test("of another one fewer bytes come than were promised, so that nobody takes it", async () => {
     await fc.assert(
-        fc.asyncProperty(content, content, sizes, async (bytes, other, parts) => {
+        fc.property(content, content, sizes, async (bytes, other, parts) => {
             fc.pre(!Buffer.from(bytes).equals(other));
             const { whole, failed } = await came(other, parts, manifestOf(bytes));
             expect(failed).toBe(true);

@@ -1,6 +1,6 @@
 /** The rotation's decisions: which keys are in use, who is absent, whose answer means what. */
 import { describe, expect, it, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PortcullisError } from "../../../../../provider/shared/errors";
 import type { KeyRecord, WorkerRecord } from "../../../../../workloads/ssh/workers/records";
 import { resolveMaxAbsent, checkAbsentWorkers } from "../../../../../workloads/ssh/rotation/absence";
@@ -29,10 +29,10 @@ function keyRecord(number: number, more: Partial<KeyRecord> = {}): KeyRecord {
 }
 
 describe("the keys in use", () => {
-    it("never lack the current or the pending one, nor one that was superseded within the overlap", () => {
+    it("never lack the current or the pending one, nor one that was superseded within the overlap", async () => {
         const ages = fc.option(fc.integer({ min: 0, max: 10_000 }), { nil: undefined });
         const histories = fc.array(ages, { minLength: 2, maxLength: 6 });
-        fc.assert(
+        await fc.assert(
             fc.property(histories, fc.nat(5), fc.nat(5), (history, one, other) => {
                 const known = history.map((age, number) =>
                     keyRecord(number, age === undefined ? {} : { supersededAt: at(-age) }),

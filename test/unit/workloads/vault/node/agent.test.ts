@@ -101,8 +101,8 @@ describe("whether a node may leave Raft", () => {
         expect(ask([dead, deadOfThree, joining], [])[0]).toEqual(["", "", ""]);
     });
 
-    it("is what its rule says, for any voters, and never leaves less than a quorum of live ones", () => {
-        const cases = fc.sample(
+    it("is what its rule says, for any voters, and never leaves less than a quorum of live ones", async () => {
+        const cases = await fc.sample(
             fc
                 .record({
                     voters: fc.integer({ min: 1, max: 10 }),
@@ -139,8 +139,8 @@ describe("when a node's turn to leave begins", () => {
         ]);
     });
 
-    it("lies ahead within one round, and is never that of another voter, whenever each of them reckons", () => {
-        const cases = fc.sample(
+    it("lies ahead within one round, and is never that of another voter, whenever each of them reckons", async () => {
+        const cases = await fc.sample(
             fc
                 .record({
                     voters: fc.integer({ min: 2, max: 9 }),

@@ -1,6 +1,6 @@
 /** Names, lists and retention: what a bucket's list says of snapshots, and what a prune would delete. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     buildCatalogue,
     type ReadObject,
@@ -22,8 +22,8 @@ const PLACE = { prefix: "vault/", cluster: "main" };
 const seconds = fc.integer({ min: 0, max: 4_000_000_000 }).map((each) => new Date(each * 1_000));
 
 describe("names", () => {
-    test("are read back as they were written, for any time and index", () => {
-        fc.assert(
+    test("are read back as they were written, for any time and index", async () => {
+        await fc.assert(
             fc.property(seconds, fc.maxSafeNat(), (savedAt, index) => {
                 const id = formatSnapshotId(savedAt, index);
                 expect(parseSnapshotId(id)).toEqual({ id, savedAt, index });
@@ -117,8 +117,8 @@ describe("retention", () => {
         return { catalogue, pruning: selectForPruning(catalogue, keepLast) };
     };
 
-    test("keeps exactly the newest, or all where there are fewer, and touches nothing else", () => {
-        fc.assert(
+    test("keeps exactly the newest, or all where there are fewer, and touches nothing else", async () => {
+        await fc.assert(
             fc.property(buckets, fc.integer({ min: 1, max: 45 }), (objects, keepLast) => {
                 const { catalogue, pruning } = parts(objects, keepLast);
                 expect(catalogue.good.filter((each) => pruning.keep.includes(each))).toEqual(pruning.keep);
@@ -145,8 +145,8 @@ describe("retention", () => {
         );
     });
 
-    test("keeps exactly the newest where times and names agree", () => {
-        fc.assert(
+    test("keeps exactly the newest where times and names agree", async () => {
+        await fc.assert(
             fc.property(
                 fc.integer({ min: 0, max: 40 }),
                 fc.integer({ min: 1, max: 45 }),
@@ -179,8 +179,8 @@ describe("retention", () => {
         }
     });
 
-    test("is the same whatever the order of the list", () => {
-        fc.assert(
+    test("is the same whatever the order of the list", async () => {
+        await fc.assert(
             fc.property(buckets, fc.integer({ min: 1, max: 10 }), (objects, keepLast) => {
                 const keys = (list: readonly ReadObject[]): readonly string[] =>
                     parts(list, keepLast).pruning.drop.map(({ key }) => key);

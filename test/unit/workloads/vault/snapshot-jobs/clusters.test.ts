@@ -1,6 +1,6 @@
 /** Tests that nothing done for one cluster prunes, hides or stands in for another's snapshots in the same folder. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { listSnapshots } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
 import { groupByCluster } from "../../../../../workloads/vault/snapshot-jobs/clusters";
 import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
@@ -135,7 +135,7 @@ describe("prune", () => {
             );
         const histories = fc.array(fc.constantFrom("p", "m", "u", "w"), { minLength: 5, maxLength: 9 });
         await fc.assert(
-            fc.asyncProperty(histories, async (letters) => {
+            fc.property(histories, async (letters) => {
                 const [whole, store] = [
                     await fill(`pp${letters.join("")}`),
                     await fill(`pp${letters.join("")}`),

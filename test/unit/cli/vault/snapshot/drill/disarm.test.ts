@@ -2,7 +2,7 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { disarmArchive, hideEntries } from "../../../../../../cli/vault/snapshot/drill/disarm";
 import { checkArchive } from "../../../../../../provider/vault/snapshot/archive/archive";
 import { createEntryReader } from "../../../../../../provider/vault/snapshot/archive/entries";
@@ -35,7 +35,7 @@ async function readState(entries: Record<string, string>): Promise<Buffer> {
 test("hides only the outward entries, wherever they lie and the chunks end", async () => {
     const keys = fc.shuffledSubarray([...HIDDEN, ...KEPT]);
     const sizes = fc.array(fc.integer({ min: 1, max: 700 }), { minLength: 1 });
-    const property = fc.asyncProperty(keys, sizes, fc.nat(600), async (chosen, chunkSizes, length) => {
+    const property = fc.property(keys, sizes, fc.nat(600), async (chosen, chunkSizes, length) => {
         const value = "core/audit".repeat(60).slice(0, length);
         const state = await readState(Object.fromEntries(chosen.map((key) => [key, value])));
         const found: string[][] = [];

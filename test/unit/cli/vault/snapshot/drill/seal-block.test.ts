@@ -1,6 +1,6 @@
 /** The seal's file: what is read of it, and whatever is refused, so that nothing else gets into a configuration. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     parseSealFile,
     formatSealBlock,
@@ -35,8 +35,8 @@ const settings = fc.uniqueArray(
     { selector: ([name]) => name, maxLength: 6 },
 );
 
-test("any block is read as it was written", () => {
-    fc.assert(
+test("any block is read as it was written", async () => {
+    await fc.assert(
         fc.property(settings, (pairs) => {
             // What was taken out of a text may have joined what stood around it.
             fc.pre(pairs.every(([, value]) => !value.includes("${")));
@@ -46,9 +46,9 @@ test("any block is read as it was written", () => {
     );
 });
 
-test("whatever stands before or behind a block is refused, unless it is a comment", () => {
+test("whatever stands before or behind a block is refused, unless it is a comment", async () => {
     const more = fc.string({ minLength: 1, maxLength: 30 }).filter((text) => !/^[\s#/]|^$/.test(text));
-    fc.assert(
+    await fc.assert(
         fc.property(more, (text) => {
             expect(() => parseSeal(`${AWSKMS}\n${text}`)).toThrow(/--seal-file/);
             expect(() => parseSeal(`${text}\n${AWSKMS}`)).toThrow(/--seal-file/);

@@ -1,7 +1,7 @@
 /** What is read from a snapshot's data, in pieces of any size. */
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "@jest/globals";
 import { checkArchive } from "../../../../../../provider/vault/snapshot/archive/archive";
 import { StateReader } from "../../../../../../cli/vault/snapshot/restore/state-reader";
@@ -20,7 +20,7 @@ test("a real snapshot's seal and cluster are found behind a large entry, however
         sealType: expect.stringMatching(/^[a-z]+$/),
         clusterEntry: expect.any(String),
     });
-    fc.assert(
+    await fc.assert(
         fc.property(fc.oneof(fc.constant(1), fc.integer({ min: 2, max: 9_000 })), (size) => {
             const reader = new StateReader();
             for (let at = 0; at < state.length; at += size) reader.add(state.subarray(at, at + size));

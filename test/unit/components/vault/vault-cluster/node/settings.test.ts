@@ -1,6 +1,6 @@
 /** What a node cannot be told: each value goes into a configuration file or a unit, as it is. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assertValidSettings } from "../../../../../../components/vault/vault-cluster/node/schema";
 import type { NodeSettings } from "../../../../../../components/vault/vault-cluster/node/settings";
 import { settings } from "../../../../../support/vault/cluster/node-settings";
@@ -65,7 +65,7 @@ test.each<readonly [string, Partial<NodeSettings>]>([
     );
 });
 
-test("lets nothing through that ends a text, a line or a word, wherever it is", () => {
+test("lets nothing through that ends a text, a line or a word, wherever it is", async () => {
     const properties = [
         "clusterName",
         "region",
@@ -74,7 +74,7 @@ test("lets nothing through that ends a text, a line or a word, wherever it is", 
         "tlsSecretArn",
         "lifecycleHook",
     ] as const;
-    fc.assert(
+    await fc.assert(
         fc.property(
             fc.constantFrom(...properties),
             fc.nat(),

@@ -1,6 +1,6 @@
 /** Which networks may be let in: what is refused, with its remedy, and that nothing public ever passes. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sourcesSchema } from "../../../../../../components/vault/vault-cluster/resources/network-schema";
 import { findFaults } from "../parse";
 
@@ -82,10 +82,10 @@ function isPrivate([a, b]: readonly number[]): boolean {
     );
 }
 
-test("a network that is let in holds no public address", () => {
+test("a network that is let in holds no public address", async () => {
     const byte = fc.integer({ min: 0, max: 255 });
     const first = fc.oneof(fc.constantFrom(10, 100, 172, 192), byte);
-    fc.assert(
+    await fc.assert(
         fc.property(first, byte, byte, byte, fc.integer({ min: 0, max: 32 }), (a, b, c, d, prefix) => {
             const size = 2 ** (32 - prefix);
             const start = Math.floor((((a * 256 + b) * 256 + c) * 256 + d) / size) * size;

@@ -1,5 +1,5 @@
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { normalizeBoundCidrs } from "../../../../../../components/vault/vault-pki/auth/cidrs";
 
 test("ranges are written as Vault gives them back: single addresses of tokens without their length", () => {
@@ -20,8 +20,8 @@ test.each<readonly [string[], string]>([
     expect(() => normalizeBoundCidrs(cidrs, "certManager.boundCidrs")).toThrow(message);
 });
 
-test("no range broader than /8 passes, every one from there on does, and host bits never count", () => {
-    fc.assert(
+test("no range broader than /8 passes, every one from there on does, and host bits never count", async () => {
+    await fc.assert(
         fc.property(fc.ipV4(), fc.integer({ min: 0, max: 32 }), (address, prefix) => {
             const bound = (): readonly string[] =>
                 normalizeBoundCidrs([`${address}/${prefix}`], "p").forSecretIds;

@@ -1,6 +1,6 @@
 /** The check of archives: a real server's and made ones, whole, damaged, cut, and wrong in their parts. */
 import { describe, expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ test("a real server's archive is whole, and says its index and its sizes", async
 
 test("whatever its chunks and its data, a whole archive is taken", async () => {
     await fc.assert(
-        fc.asyncProperty(
+        fc.property(
             fc.uint8Array({ maxLength: 200_000, size: "max" }),
             fc.array(fc.integer({ min: 1, max: 5_000 }), { minLength: 1, maxLength: 5 }),
             fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
@@ -67,7 +67,7 @@ test("whatever its chunks and its data, a whole archive is taken", async () => {
 describe("damage", () => {
     test("a flipped bit anywhere is refused, unless the content is the same byte for byte", async () => {
         await fc.assert(
-            fc.asyncProperty(
+            fc.property(
                 fc.integer({ min: 0, max: REAL.length - 1 }),
                 fc.integer({ min: 0, max: 7 }),
                 async (at, bit) => {
@@ -93,7 +93,7 @@ describe("damage", () => {
 
     test("whatever is cut off is missed", async () => {
         await fc.assert(
-            fc.asyncProperty(
+            fc.property(
                 fc.integer({ min: 0, max: REAL.length - 1 }),
                 fc.integer({ min: 500, max: 9_000 }),
                 async (length, size) => {

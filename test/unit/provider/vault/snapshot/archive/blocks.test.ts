@@ -1,6 +1,6 @@
 /** Blocks made of small pieces: every byte once and in order, in memory that is used again only once it was given back. */
 import { expect, test } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
     BlockAssembler,
     toBlocks,
@@ -17,8 +17,8 @@ const sizesOf = (length: number): readonly number[] => [
     ...(length % BYTES === 0 ? [] : [length % BYTES]),
 ];
 
-test("hold every byte once and in order, and are full but for the last one", () => {
-    fc.assert(
+test("hold every byte once and in order, and are full but for the last one", async () => {
+    await fc.assert(
         fc.property(pieces, (given) => {
             const all = Buffer.concat(given);
             const full: Block[] = [];
@@ -59,7 +59,7 @@ test("use memory again that was given back, and no other", () => {
 
 test("of a stream are good until the next one is asked for", async () => {
     await fc.assert(
-        fc.asyncProperty(pieces, async (given) => {
+        fc.property(pieces, async (given) => {
             const stream = async function* (): AsyncGenerator<Uint8Array> {
                 yield* given;
                 await Promise.resolve();

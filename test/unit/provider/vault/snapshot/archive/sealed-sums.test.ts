@@ -17,9 +17,9 @@ test("is that of the seal, also within the slots of several seals", () => {
     expect(findSealKeyId(Buffer.concat([Buffer.from([8, 2]), field(2, blob)]))).toBe(ARN);
 });
 
-test("is undefined where the message names no key, and for any other bytes", () => {
+test("is undefined where the message names no key, and for any other bytes", async () => {
     expect(findSealKeyId(field(1, Buffer.alloc(9, 1)))).toBeUndefined();
-    fc.assert(
+    await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
             expect(["undefined", "string"]).toContain(typeof findSealKeyId(Buffer.from(bytes)));
         }),
