@@ -1,5 +1,5 @@
 module gates
 
-go 1.25.11
+go 1.27
 
 require github.com/pulumi/pulumi/sdk/v3 v3.256.0

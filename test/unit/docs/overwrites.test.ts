@@ -47,7 +47,7 @@ test.each([
 
 test("what a command overwrites is named after this package", () => {
     const policies = readdirSync("examples/permissions").map((name) => `examples/permissions/${name}`);
-    const names = [...PAGES, "SECURITY.md", ...policies].flatMap((page) =>
+    const names = [...PAGES, "CHANGELOG.md", "SECURITY.md", ...policies].flatMap((page) =>
         listOverwritten(readFileSync(page, "utf8")),
     );
     expect(names).toContain("portcullis-snapshot");

@@ -1,6 +1,6 @@
 module pulumi-portcullis.invalid/test/oracles/aws-profile
 
-go 1.24
+go 1.27
 
 require (
 	github.com/aws/aws-sdk-go-v2/config v1.33.30

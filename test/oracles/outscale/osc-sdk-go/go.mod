@@ -1,6 +1,6 @@
 module pulumi-portcullis.invalid/test/oracles/osc-sdk-go
 
-go 1.25.0
+go 1.27
 
 require github.com/outscale/osc-sdk-go/v3 v3.0.0-rc.4
 

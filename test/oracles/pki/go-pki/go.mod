@@ -1,6 +1,6 @@
 module portcullis/go-pki
 
-go 1.25.8
+go 1.27
 
 require go.step.sm/crypto v0.87.0
 
