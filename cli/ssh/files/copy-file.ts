@@ -197,7 +197,7 @@ async function withFile(file: OpenFile, use: (file: OpenFile) => Promise<void>):
 /** Replaces the draft's path in an error with the target's path, because the user has never seen the draft. */
 function replaceDraftPathInError(error: unknown, draft: string, target: string): unknown {
     return error instanceof FileFailed && error.path === draft
-        ? new FileFailed(target, "written", error.why)
+        ? new FileFailed(target, "written", error.why, error.remedy)
         : error;
 }
 

@@ -13,7 +13,7 @@ import {
 } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
-import { errorCode, getSystemCode } from "../../../provider/shared/error-code";
+import { adviseOnFile, errorCode, getSystemCode } from "../../../provider/shared/error-code";
 import { FileFailed, toFileInfo, type OpenFile, type CopySide } from "./side";
 
 const IS_WINDOWS = process.platform === "win32";
@@ -25,7 +25,7 @@ export const LOCAL_FILES: CopySide = {
             return toFileInfo(IS_WINDOWS ? modeFromWindows(mode) : mode, size);
         } catch (error) {
             if (getSystemCode(error) === "ENOENT") return undefined;
-            throw new FileFailed(path, "read", errorCode(error));
+            throw new FileFailed(path, "read", errorCode(error), adviseOnFile(error));
         }
     },
     list: (folder) => withFileError(folder, "listed", readdir(folder)),
@@ -67,7 +67,7 @@ export function isWindowsName(name: string): boolean {
 
 function withFileError<Value>(path: string, failedVerb: string, work: Promise<Value>): Promise<Value> {
     return work.catch((error: unknown) => {
-        throw new FileFailed(path, failedVerb, errorCode(error));
+        throw new FileFailed(path, failedVerb, errorCode(error), adviseOnFile(error));
     });
 }
 

@@ -63,8 +63,9 @@ export class FileFailed extends Error {
         public readonly path: string,
         action: string,
         public readonly why: string,
+        public readonly remedy = "",
     ) {
-        super(`${path} cannot be ${action} (${why}).`);
+        super(`${path} cannot be ${action} (${why}). ${remedy}`.trimEnd());
         this.name = "FileFailed";
     }
 }

@@ -1,6 +1,5 @@
 /** Reads the settings of the snapshot commands from flags and environment variables, and their secrets from files. */
 import { isSwitchedOff } from "../../../provider/shared/settings/switched-off";
-import { PortcullisError } from "../../../provider/shared/errors";
 import { adviseOnFile, errorCode } from "../../../provider/shared/error-code";
 import type { VaultTarget } from "../../../provider/vault/client/client";
 import { isMountPath, isNamespacePath } from "../../../provider/vault/client/mount-path";

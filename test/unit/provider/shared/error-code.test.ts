@@ -6,6 +6,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, jest, test } from "@jest/globals";
 import { reportFatalError } from "../../../../cli/shared/command-line";
+import { LOCAL_FILES } from "../../../../cli/ssh/files/local";
 import { adviseIfFileError, adviseOnFile } from "../../../../provider/shared/error-code";
 import { wrapFileError } from "../../../../provider/shared/files/errors";
 import { useTemporaryFolders } from "../../cleanup";
@@ -53,4 +54,10 @@ test("a command adds the remedy to a file's error that it has not explained", ()
     write.mockRestore();
     process.exitCode = undefined;
     expect(line).toContain(" ENOSPC: it failed, write. Free some space on that disk.\n");
+});
+
+test("`portcullis ssh copy` advises on a file of this machine", async () => {
+    await expect(LOCAL_FILES.list(__filename)).rejects.toThrow(
+        "cannot be listed (ENOTDIR). Correct the path, which has a file where a folder must be.",
+    );
 });
