@@ -113,7 +113,7 @@ export function isUnknownAt(value: unknown, [step, ...rest]: readonly PropertyKe
     return value === UNKNOWN || (step !== undefined && isUnknownAt(getProperty(value, step), rest));
 }
 
-function getProperty(value: unknown, key: PropertyKey): unknown {
+export function getProperty(value: unknown, key: PropertyKey): unknown {
     return typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined;
 }
 

@@ -3,7 +3,7 @@
  * with the inputs, so that a secret also stays hidden in the run that removes it.
  */
 import { SECRET_INPUTS } from "./engine-names";
-import { hasUnknown } from "./inputs";
+import { getProperty, hasUnknown } from "./inputs";
 import { UNKNOWN } from "./resource";
 import { RESOURCE_TYPES, type TypeDeclaration } from "../catalogue";
 import { listStrings } from "../shared/text/mask-arguments";
@@ -42,14 +42,10 @@ export function buildSecretFlags(token: string, inputs: Props, secretNames: unkn
 
 /** Returns whether the input is flagged as secret in any of the given inputs or states. */
 export function isSecretInput(name: string, ...sources: readonly unknown[]): boolean {
-    return sources.some((source) => getField(getField(source, SECRET_INPUTS), name) === true);
+    return sources.some((source) => getProperty(getProperty(source, SECRET_INPUTS), name) === true);
 }
 
 /** Adds the flags to validated inputs, from which `checkInputs` has dropped them. */
 export function keepSecretFlags<Inputs extends object>(checked: Inputs, unchecked: unknown): Inputs {
-    return { ...checked, [SECRET_INPUTS]: getField(unchecked, SECRET_INPUTS) };
-}
-
-function getField(value: unknown, name: string): unknown {
-    return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+    return { ...checked, [SECRET_INPUTS]: getProperty(unchecked, SECRET_INPUTS) };
 }

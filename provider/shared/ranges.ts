@@ -1,6 +1,6 @@
 /** Parses IP addresses and CIDR ranges into numeric intervals, and compares the intervals. */
 import ipaddr from "ipaddr.js";
-import { PortcullisError } from "./errors";
+import { PortcullisError, tryOrUndefined } from "./errors";
 import { memoize } from "./memo";
 
 /** An inclusive interval of addresses of one family. */
@@ -72,12 +72,7 @@ function invalidRangeError(text: string): PortcullisError {
 
 /** Returns whether `parseRange` accepts the text. */
 export function isRange(text: string): boolean {
-    try {
-        parseRange(text);
-        return true;
-    } catch {
-        return false;
-    }
+    return tryOrUndefined(() => parseRange(text)) !== undefined;
 }
 
 /** Returns the first address of a CIDR range: `192.0.2.0` for `192.0.2.10/24`. */
@@ -108,14 +103,8 @@ export function canonicalRange(text: string): string {
 
 /** Returns whether the ranges together contain every address of the target. */
 export function coversRange(ranges: readonly AddressRange[], target: AddressRange): boolean {
-    if (ranges.some((range) => containsRange(range, target))) return true;
-    let firstUncovered = target.first;
-    for (const range of ranges.filter((candidate) => rangesOverlap(candidate, target)).sort(compareRanges)) {
-        if (range.first > firstUncovered) return false;
-        if (range.last >= firstUncovered) firstUncovered = range.last + 1n;
-        if (firstUncovered > target.last) return true;
-    }
-    return false;
+    const overlapping = ranges.filter((range) => rangesOverlap(range, target));
+    return coversAllRanges(overlapping, [target]);
 }
 
 /** Returns whether the ranges together contain every address of every target. */

@@ -1,5 +1,5 @@
 /** Validates a SAML identity provider's metadata for IAM, and adds the previous keys during a key rotation. */
-import { createHash, X509Certificate } from "node:crypto";
+import { hash, X509Certificate } from "node:crypto";
 import { DOMParser, onWarningStopParsing, XMLSerializer, type Document, type Element } from "@xmldom/xmldom";
 import { nameArgument } from "../../../provider/shared/text/naming";
 
@@ -70,9 +70,7 @@ export function summarizeMetadata(text: string): MetadataSummary | undefined {
         certificates: keys
             .flatMap(({ certificates }) => certificates)
             .map(({ publicKey, validTo }) => ({
-                keyId: createHash("sha256")
-                    .update(publicKey.export({ type: "spki", format: "der" }))
-                    .digest("hex"),
+                keyId: hash("sha256", publicKey.export({ type: "spki", format: "der" })),
                 notAfter: new Date(validTo).toISOString(),
             })),
         validUntil: Number.isNaN(validUntil.getTime()) ? undefined : validUntil.toISOString(),

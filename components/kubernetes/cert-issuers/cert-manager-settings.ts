@@ -4,6 +4,7 @@ import { z } from "zod";
 import { checkedText, textField } from "../../shared/arguments/fields";
 import { ifKnown, isGiven, knownEntries, rule } from "../../shared/arguments/rules";
 import { allowNoValue, schemaFor, type Settings } from "../../shared/arguments/schema";
+import { isObject } from "../../shared/arguments/type-guards";
 import { namespaceField, serviceAccountField } from "../api/fields";
 import type { CertManagerChartArgs, ExistingCertManagerArgs } from "./args";
 
@@ -90,7 +91,7 @@ export function setsAmbientFlag({ extraArgs, config }: ChartValues): boolean {
     const flags: unknown[] = Array.isArray(extraArgs) ? extraArgs : [];
     return (
         flags.some((flag) => flag === AMBIENT_FLAG || flag === `${AMBIENT_FLAG}=true`) ||
-        (isMap(config) && config.issuerAmbientCredentials === true)
+        (isObject(config) && config.issuerAmbientCredentials === true)
     );
 }
 
@@ -161,15 +162,11 @@ export function buildChartValues(
     };
 }
 
-function isMap(value: unknown): value is ChartValues {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Merges chart values recursively. On a conflict, `componentValues` wins. */
 export function mergeValues(userValues: ChartValues, componentValues: ChartValues): ChartValues {
     const entries = Object.entries(componentValues).map(([key, value]): [string, unknown] => {
         const userValue = userValues[key];
-        return [key, isMap(value) && isMap(userValue) ? mergeValues(userValue, value) : value];
+        return [key, isObject(value) && isObject(userValue) ? mergeValues(userValue, value) : value];
     });
     return { ...userValues, ...Object.fromEntries(entries) };
 }
@@ -179,7 +176,7 @@ export function findConflicts(userValues: ChartValues, componentValues: ChartVal
     return Object.entries(componentValues).flatMap(([key, value]) => {
         const userValue = ifKnown(userValues, key);
         if (userValue === undefined) return [];
-        if (isMap(value) && isMap(userValue))
+        if (isObject(value) && isObject(userValue))
             return findConflicts(userValue, value).map((path) => `${key}.${path}`);
         return userValue === value ? [] : [key];
     });

@@ -15,8 +15,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../component-context";
 import { isGrant, type DeclaredGrants } from "../drift/grants";
 import type { DeployedChild } from "../state/find-deployment";
-import { readRegisteredOutputs } from "../state/read-state";
-import { resolveUrn } from "../arguments/plain-values";
+import { readLastOutputs } from "../state/read-state";
 import { getUnwrappedSecrets, markSecretsInEntries } from "../arguments/unwrapped-secrets";
 
 /** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
@@ -31,8 +30,7 @@ export class AccessAttempt extends pulumi.ComponentResource {
     }
 
     public async readLast(): Promise<Attempt | undefined> {
-        const { outputs } = await readRegisteredOutputs(await resolveUrn(this.urn));
-        return parseAttempt(outputs);
+        return parseAttempt(await readLastOutputs(this));
     }
 
     /**

@@ -3,6 +3,7 @@ import { type ParsedCertificate, parseCertificate } from "../../../provider/pki/
 import type { SettingValue } from "../../../provider/shared/access/settings";
 import { canonicalJson, digestValue } from "../../../provider/shared/canonical-json";
 import { formatWholeSeconds, tryParseDuration } from "../../../provider/shared/duration";
+import { listStrings } from "../../../provider/shared/text/mask-arguments";
 import { isObject } from "../arguments/type-guards";
 import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 
@@ -24,11 +25,7 @@ export const readLifetime: ReadValue = (value) => {
 
 /** The items are the strings in the value, at any depth, whatever their labels. */
 export function readList(): ReadValue {
-    const flatten = (value: unknown): string[] => {
-        if (typeof value === "string") return [value];
-        return typeof value === "object" && value !== null ? Object.values(value).flatMap(flatten) : [];
-    };
-    return (value) => ({ value: flatten(value).sort() });
+    return (value) => ({ value: listStrings(value).toSorted() });
 }
 
 /** Reads a list of limits, each of which `expand` turns into patterns. Without the list, everything is allowed. */

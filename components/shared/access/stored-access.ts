@@ -1,7 +1,7 @@
 /** Reads who got in at a component's last finished deployment, and who may get in after one that did not finish. */
 import { identifyChild, parseUrn } from "../../../provider/engine/engine-names";
 import { type Attempt, findUnsettled } from "../../../provider/shared/access/attempt";
-import type { Access, Gate } from "../../../provider/shared/access/gate";
+import type { Gate } from "../../../provider/shared/access/gate";
 import {
     storedRecordSchema,
     upgradeRecord,
@@ -15,11 +15,7 @@ import type { Baseline } from "./attempt";
 import { markSecrets } from "./secret-entries";
 import { formatStateDeleteCommand } from "../labels";
 
-export interface RecordContent {
-    readonly access: Access;
-    readonly secretAccess: Access | undefined;
-    readonly secretRevision: number;
-    readonly attempt: number;
+export interface RecordContent extends Omit<StoredRecord, "history"> {
     /** As JSON. Undefined if a preview does not know all of it. */
     readonly history: string | undefined;
 }

@@ -1,5 +1,5 @@
 /** Compares the values that a program gives a grant with those that the grant has (docs/adr/0083). */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { normalizeLists } from "../../../provider/shared/iam/policy";
 import { tryParseJson } from "../../../provider/shared/json";
@@ -14,10 +14,7 @@ export const ACCESS_PROPERTIES =
 
 /** Returns a digest that does not depend on how a service spells the values. */
 export function digestValues(...values: readonly unknown[]): string {
-    return createHash("sha256")
-        .update(canonicalJson(values.map(normalize)))
-        .digest("base64")
-        .slice(0, 12);
+    return hash("sha256", canonicalJson(values.map(normalize)), "base64").slice(0, 12);
 }
 
 export interface GrantChange {

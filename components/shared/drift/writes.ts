@@ -6,6 +6,7 @@ import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { hasRealEngine } from "../../../provider/engine/classes/engine";
 import { lookUpIsRefreshed } from "../../../provider/engine/classes/refusal";
+import { getProperty } from "../../../provider/engine/inputs";
 import { formatItems } from "../../../provider/shared/access/text";
 import { digestValues } from "./grant-values";
 import { resolvePlanned } from "../arguments/planned-values";
@@ -128,10 +129,8 @@ export class GrantWrites {
         const stored = findDeployed(grant, children);
         const { all: planned } = await resolvePlanned(grant.props);
         const differs = (path: string): boolean => {
-            const [value, last] = [planned, stored?.outputs].map((properties) =>
-                path
-                    .split(".")
-                    .reduce<unknown>((part, key) => Reflect.get(new Object(part), key), properties),
+            const [value, last] = [planned, stored?.outputs].map((each) =>
+                path.split(".").reduce<unknown>(getProperty, each),
             );
             return value !== undefined && digestValues(value) !== digestValues(last);
         };

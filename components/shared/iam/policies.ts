@@ -76,13 +76,12 @@ export function accountPrincipal({ partition, account }: ArnScope): Readonly<Rec
 
 /** Builds the key policy statement that lets the account's administrators manage the key, to prevent a lock-out. */
 export function keyAdminStatement(scope: ArnScope): Statement {
-    return {
-        Sid: "AdministrationByTheAccount",
-        Effect: "Allow",
-        Principal: accountPrincipal(scope),
-        Action: KEY_ADMIN_ACTIONS,
-        Resource: ["*"],
-    };
+    return allowAccount("AdministrationByTheAccount", scope, KEY_ADMIN_ACTIONS);
+}
+
+/** Builds a key policy's statement for the account's principals, as far as IAM allows them the same. */
+export function allowAccount(Sid: string, scope: ArnScope, Action: readonly string[]): Statement {
+    return { Sid, Effect: "Allow", Principal: accountPrincipal(scope), Action, Resource: ["*"] };
 }
 
 /** The actions that Vault's KMS auto-unseal needs. */

@@ -5,10 +5,10 @@ import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certifi
 import { ResourceChain } from "../../shared/chain";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
+import { getArnScope } from "../../shared/iam/arn-scope";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, grantToRoles, scheduleReconciliation } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
-import { getArnScope } from "../arn-scope";
 import { describeAccess, listSigningSettings, readDeployedGates } from "./access";
 import type { SshCertificatesArgs } from "./args";
 import { aws } from "./aws";

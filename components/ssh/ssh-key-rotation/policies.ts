@@ -1,7 +1,7 @@
 /** Builds the policies of SshKeyRotation: for its KMS key, its Lambda function, and the readers of its secret. */
 import { allowFindingWorkers, allowTrackingWorkers } from "../function-policies";
 import {
-    accountPrincipal,
+    allowAccount,
     keyAdminStatement,
     policyDocument,
     viaServiceCondition,
@@ -24,11 +24,7 @@ export function buildSecretKeyPolicy(scope: ArnScope): PolicyDocument {
     return policyDocument([
         keyAdminStatement(scope),
         {
-            Sid: "SecretsThroughSecretsManager",
-            Effect: "Allow",
-            Principal: accountPrincipal(scope),
-            Action: ["kms:Decrypt", "kms:GenerateDataKey"],
-            Resource: ["*"],
+            ...allowAccount("SecretsThroughSecretsManager", scope, ["kms:Decrypt", "kms:GenerateDataKey"]),
             Condition: { StringEquals: viaServiceCondition("secretsmanager", scope) },
         },
     ]);

@@ -5,6 +5,7 @@ import { SETTINGS_VARIABLE, type RotationSettings } from "../../../workloads/ssh
 import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
+import { getArnScope } from "../../shared/iam/arn-scope";
 import { warn } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import {
@@ -14,7 +15,6 @@ import {
     scheduleReconciliation,
 } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
-import { getArnScope } from "../arn-scope";
 import { describeAccess, listRotationSettings } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";

@@ -1,5 +1,5 @@
 /** Reads the keys that sign a Kubernetes cluster's service account tokens. */
-import { createHash, createPublicKey, type KeyObject } from "node:crypto";
+import { createPublicKey, hash, type KeyObject } from "node:crypto";
 import { z } from "zod";
 import { assertNoPrivateKey } from "../../../provider/pki/x509/pem";
 import { invalidInput } from "../../../provider/shared/errors";
@@ -38,9 +38,7 @@ export function parseSigningKeys(text: string, property: string): readonly Signi
         throw invalidInput(property, "Kubernetes only signs with RSA and ECDSA keys.", REMEDY);
     return keys.map((key) => ({
         pem: key.export({ type: "spki", format: "pem" }).trim(),
-        id: createHash("sha256")
-            .update(key.export({ type: "spki", format: "der" }))
-            .digest("base64url"),
+        id: hash("sha256", key.export({ type: "spki", format: "der" }), "base64url"),
     }));
 }
 

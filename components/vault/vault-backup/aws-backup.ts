@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
+import { getArnScope } from "../../shared/iam/arn-scope";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { createBackupAlarms } from "./alarms";
 import { createCopyStorage } from "./copy/storage";
@@ -11,7 +12,6 @@ import type { BackupSettings } from "./settings";
 import { aws } from "./storage/aws";
 import { createBackupStorage } from "./storage/bucket";
 import { createIdentity, type RolePurpose } from "./storage/identity";
-import type { BackupLocation } from "./storage/policies";
 
 export function createAwsBackup(
     context: ComponentContext,
@@ -20,8 +20,12 @@ export function createAwsBackup(
     gate: InputGate,
     workloads: Workloads,
 ) {
+    const { bucketName, region, folder } = settings;
+    const scope = getArnScope(aws, context.parent, region);
     // The keys need the location, and the buckets their keys, so no storage changes before the checks have passed.
-    const location = gate(lookUpLocation(settings, context.parent));
+    const location = gate(
+        pulumi.all([scope, folder]).apply(([own, folder]) => ({ ...own, bucketName, folder })),
+    );
 
     const { bucket, key, bucketConfig } = createBackupStorage(context, location, settings, parsed.objectLock);
     const copy =
@@ -63,20 +67,4 @@ export function createAwsBackup(
     }
     if (parsed.alarms) createBackupAlarms(context, parsed, gate(parsed.alarms.topicArn), original, copy);
     return { bucket, key, copy, roles: { ...roles, copy: copyRole, drill: drillRole } };
-}
-
-/** Looks up the AWS account and partition, which the policies need for their ARNs. */
-function lookUpLocation(settings: BackupSettings, parent: pulumi.Resource): pulumi.Output<BackupLocation> {
-    const { bucketName, region } = settings;
-    const identity = aws("getCallerIdentity").getCallerIdentityOutput({}, { parent });
-    const partitionInfo = aws("getPartition").getPartitionOutput({}, { parent });
-    return pulumi
-        .all([identity, partitionInfo, settings.folder])
-        .apply(([{ accountId }, { partition }, folder]) => ({
-            account: accountId,
-            partition,
-            region,
-            bucketName,
-            folder,
-        }));
 }

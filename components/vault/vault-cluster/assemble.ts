@@ -1,5 +1,6 @@
 /** Declares the parts of a VaultCluster, in the three steps that its constructor takes. */
 import * as pulumi from "@pulumi/pulumi";
+import { getArnScope } from "../../shared/iam/arn-scope";
 import { buildNodePolicy, buildNodeTrustPolicy, buildSessionManagerPolicy } from "./resources/policies";
 import { aws } from "./aws";
 import { createRole, createRolePolicy } from "../../shared/iam/role";
@@ -34,7 +35,7 @@ import { verifySubnets } from "./subnet-change";
 import { getSubnetProperty, resolvePlacement } from "./subnets";
 import { checkReachability } from "./reachability";
 import { createInputGate } from "../../shared/guard";
-import { findRegion, lookUpArnScope } from "./region";
+import { findRegion } from "./region";
 import { awaitNodes } from "./launch/await-nodes";
 import { planUpgrade } from "./upgrade/upgrade";
 import { withMockFallback } from "../../shared/mock-fallback";
@@ -63,7 +64,7 @@ export function surveySite(context: ClusterContext, args: ClusterSettings, { set
     // Every AWS resource depends on one of these outputs, so nothing is created or changed if a check fails.
     const existingCluster = afterChecks(inspection);
     const region = findRegion(context, args);
-    const arnScope = existingCluster.apply(() => lookUpArnScope(region, parent));
+    const arnScope = existingCluster.apply(() => getArnScope(aws, parent, region));
     const [subnets, vpcId] = [afterChecks(placement.subnets), afterChecks(placement.vpcId)];
     const subnetIds = verifySubnets(context, getSubnetProperty(args), existingCluster, subnets);
     const image = resolveImage(context, args, existingCluster, arnScope);

@@ -1,8 +1,7 @@
-/** Finds the region, account and partition of a VaultCluster. */
+/** Finds the region of a VaultCluster. */
 import * as pulumi from "@pulumi/pulumi";
 import { orUnknown } from "../../shared/arguments/plain-values";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import type { ArnScope } from "../../shared/iam/policies";
 import type { VaultClusterArgs } from "./args";
 import { aws } from "./aws";
 import type { ClusterContext } from "./context";
@@ -25,16 +24,4 @@ export function findRegion(
             return region;
         }),
     );
-}
-
-/** Looks up the provider's account and partition, which policies need for their ARNs. */
-export function lookUpArnScope(
-    clusterRegion: pulumi.Output<string>,
-    parent: pulumi.Resource,
-): pulumi.Output<ArnScope> {
-    const { getCallerIdentityOutput } = aws("getCallerIdentity");
-    const { getPartitionOutput } = aws("getPartition");
-    return pulumi
-        .all([getCallerIdentityOutput({}, { parent }), getPartitionOutput({}, { parent }), clusterRegion])
-        .apply(([{ accountId }, { partition }, region]) => ({ account: accountId, partition, region }));
 }

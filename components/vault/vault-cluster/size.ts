@@ -1,5 +1,5 @@
 /** Validates a Vault cluster's node count, and computes how many instances may run while nodes are replaced. */
-import { resolveAutopilot, type ClusterSize } from "../../../provider/vault/initialization/autopilot";
+import { findAutopilotFailures, type ClusterSize } from "../../../provider/vault/initialization/autopilot";
 import { ifKnown, refuseAll, rule } from "../../shared/arguments/rules";
 import type { VaultClusterArgs } from "./args";
 import { getMode } from "./placement";
@@ -55,8 +55,7 @@ export const sizeRules = [
         );
     }),
     rule<SizeArgs>((args, refuse) => {
-        const result = resolveAutopilot(countNodes(args), args.autopilot);
-        if (!result.accepted) refuseAll(refuse, result.failures, "autopilot");
+        refuseAll(refuse, findAutopilotFailures(countNodes(args), args.autopilot), "autopilot");
     }),
 ];
 

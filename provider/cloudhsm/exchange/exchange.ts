@@ -14,9 +14,9 @@
  *
  * `<manifest>` and `<token>` are SHA-256 digests in hexadecimal.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { z } from "zod";
-import { PortcullisError } from "../../shared/errors";
+import { tryOrUndefined } from "../../shared/errors";
 import { tryParseJson } from "../../shared/json";
 import { manifestDigest, manifestText, readManifest, type Manifest } from "../manifest/manifest";
 import { openSharedBucket, isBucket } from "./shared-bucket";
@@ -68,13 +68,13 @@ export function openExchange(location: string): Exchange {
         parse: (text: string) => T | undefined,
     ): Promise<readonly T[]> =>
         parseSmallFiles(files.read, await listNames(pattern, manifestOrTokenDigest), (text, name) =>
-            pattern.exec(name)?.[2] === sha256(text) ? parse(text) : undefined,
+            pattern.exec(name)?.[2] === hash("sha256", text) ? parse(text) : undefined,
         );
     return {
         postManifest: async (manifest, approvals) => {
             const digest = manifestDigest(manifest);
             // Write the manifest last, so that an agent that sees it also finds its approvals.
-            for (const text of approvals) await put(`approval-${digest}-${sha256(text)}.sig`, text);
+            for (const text of approvals) await put(`approval-${digest}-${hash("sha256", text)}.sig`, text);
             await put(`manifest-${digest}.json`, manifestText(manifest));
         },
         postToken: async (manifest, text) => {
@@ -85,11 +85,11 @@ export function openExchange(location: string): Exchange {
         },
         postSignature: async (token, { username: name, signature }) => {
             const text = JSON.stringify({ username: name, signature: signature.toString("base64") });
-            await put(`signature-${getTokenId(token)}-${sha256(text)}.json`, text);
+            await put(`signature-${getTokenId(token)}-${hash("sha256", text)}.json`, text);
         },
         manifest: async (digest) => {
             const text = await files.read(`manifest-${digest}.json`);
-            const manifest = text === undefined ? undefined : tryParse(() => readManifest(text));
+            const manifest = text === undefined ? undefined : tryOrUndefined(() => readManifest(text));
             return manifest !== undefined && manifestDigest(manifest) === digest ? manifest : undefined;
         },
         approvals: (digest) => readAll(APPROVAL_NAME, digest, (text) => text),
@@ -120,25 +120,11 @@ const parseSignature = (text: string) => signatureSchema.safeParse(tryParseJson(
 
 function parsePostedToken(text: string, name: string): PostedToken | undefined {
     const [, manifest, id] = TOKEN_NAME.exec(name) ?? [];
-    const token = tryParse(() => readTokenFile(text));
+    const token = tryOrUndefined(() => readTokenFile(text));
     if (manifest === undefined || id === undefined || token?.kind !== "service") return undefined;
     return getTokenId(token) === id ? { manifest, id, token } : undefined;
 }
 
 function getTokenId({ token }: ServiceToken): string {
     return token.toString("hex");
-}
-
-/** Returns undefined for an invalid file instead of throwing, because anyone with access may have written it. */
-function tryParse<T>(parse: () => T): T | undefined {
-    try {
-        return parse();
-    } catch (error) {
-        if (error instanceof PortcullisError) return undefined;
-        throw error;
-    }
-}
-
-function sha256(text: string): string {
-    return createHash("sha256").update(text).digest("hex");
 }

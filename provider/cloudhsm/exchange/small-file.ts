@@ -11,16 +11,13 @@ const BATCH_SIZE = 16;
 /** Returns the text of a regular file; undefined if it is missing, a symbolic link, a pipe or too large. */
 export async function readSmallFile(path: string): Promise<string | undefined> {
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-    const handle = await open(path, flags).catch(() => undefined);
-    if (handle === undefined) return undefined;
     try {
+        await using handle = await open(path, flags);
         if (!(await handle.stat()).isFile()) return undefined;
         const stream = handle.createReadStream({ autoClose: false });
         return decodeLines(await readStream(stream, path, LIMITS.sharedFile), path);
     } catch {
         return undefined;
-    } finally {
-        await handle.close();
     }
 }
 

@@ -1,5 +1,5 @@
 /** Parses the RSA keys of CloudHSM approvers, and creates and verifies their signatures. */
-import { constants, createHash, createPublicKey, privateEncrypt, verify, type KeyObject } from "node:crypto";
+import { constants, createPublicKey, hash, privateEncrypt, verify, type KeyObject } from "node:crypto";
 import { memoize } from "../../shared/memo";
 import { looksLikePrivateKey } from "../../pki/x509/private-key-text";
 
@@ -40,7 +40,5 @@ const parseCached = memoize((pem): { readonly key?: KeyObject } => {
 
 /** Returns an ID that does not depend on the key's encoding: the SHA-256 of its SPKI DER, in hexadecimal. */
 export function getKeyId(key: KeyObject): string {
-    return createHash("sha256")
-        .update(key.export({ type: "spki", format: "der" }))
-        .digest("hex");
+    return hash("sha256", key.export({ type: "spki", format: "der" }));
 }

@@ -1,7 +1,6 @@
 /** Parses and validates a CloudHSM approval policy: the approvers, their keys, and the required approvals. */
-import { createHash } from "node:crypto";
 import { z } from "zod";
-import { canonicalJson } from "../../shared/canonical-json";
+import { digestValue } from "../../shared/canonical-json";
 import { PortcullisError } from "../../shared/errors";
 import { parseJson } from "../../shared/input/json";
 import { parseSshKeyBlob } from "../../ssh/key-object";
@@ -114,9 +113,7 @@ export function normalizeApprovers(approvers: readonly Approver[]): readonly App
 
 /** Returns the SHA-256 of the policy's canonical JSON, in hexadecimal. */
 export function policyDigest(policy: ApprovalPolicy): string {
-    return createHash("sha256")
-        .update(canonicalJson(normalizePolicy(policy)))
-        .digest("hex");
+    return digestValue(normalizePolicy(policy));
 }
 
 export type PolicyViolation = Violation<

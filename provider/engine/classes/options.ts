@@ -1,5 +1,6 @@
 /** Rejects resource options that Pulumi would accept but that would have no effect. */
 import type * as pulumi from "@pulumi/pulumi";
+import { isPlainObject } from "../../shared/text/mask-arguments";
 import { PACKAGE } from "../engine-names";
 import { throwIfFailures } from "../../shared/invalid-args";
 import type { CheckFailure } from "../resource";
@@ -54,7 +55,6 @@ export function findForeignProvider(
 /** Treats empty values as unset, because programs in other languages send them for omitted options. */
 function isSet(value: unknown): boolean {
     if (Array.isArray(value)) return value.length > 0;
-    if (typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype)
-        return Object.values(value).some(isSet);
+    if (isPlainObject(value)) return Object.values(value).some(isSet);
     return value !== undefined && value !== null && value !== "" && value !== false;
 }

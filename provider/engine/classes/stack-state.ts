@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { mapValues } from "../../shared/group-by";
 import { isPlainObject } from "../../shared/text/mask-arguments";
 import { listStackNames, parseUrn } from "../engine-names";
 import { getFullStackName, oncePerRun } from "./engine";
@@ -87,9 +88,7 @@ export function parseOutputs(stored: unknown): StoredOutputs {
         if (plain !== value && path.length > 0) paths.push(path);
         if (Array.isArray(plain)) return plain.map((item, index) => unwrap(item, [...path, String(index)]));
         if (!isPlainObject(plain)) return plain;
-        return Object.fromEntries(
-            Object.entries(plain).map(([name, part]) => [name, unwrap(part, [...path, name])]),
-        );
+        return mapValues(plain, (part, name) => unwrap(part, [...path, name]));
     };
     const outputs = unwrap(stored, []);
     return {

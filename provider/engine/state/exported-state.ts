@@ -1,6 +1,7 @@
 /** Parses the output of `pulumi stack export`, or a local backend's state file, without decrypting its secrets. */
 import { z } from "zod";
 import { PortcullisError } from "../../shared/errors";
+import { mapValues } from "../../shared/group-by";
 import { parseJson } from "../../shared/input/json";
 import type { Naming } from "../../shared/text/naming";
 import { parseUrn, ATTEMPT_TYPE, DECLARED_OUTPUT, IDENTITY_OUTPUT, mapNamings } from "../engine-names";
@@ -234,9 +235,7 @@ function unwrapSecrets(value: unknown, readSecret: ReadSecret): unknown {
 }
 
 function unwrapProperties(object: Record<string, unknown>, readSecret: ReadSecret): Record<string, unknown> {
-    return Object.fromEntries(
-        Object.entries(object).map(([key, value]) => [key, unwrapSecrets(value, readSecret)]),
-    );
+    return mapValues(object, (value) => unwrapSecrets(value, readSecret));
 }
 
 function revealSecret({ plaintext }: Readonly<Record<string, unknown>>): unknown {

@@ -1,5 +1,5 @@
 /** Implements the AccessRecord resource, which stores who gets in at a component's gates. It creates nothing. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { z } from "zod";
 import { storeInputs } from "../stored-inputs";
 import { HINTS_INPUT } from "../../engine/engine-names";
@@ -49,9 +49,7 @@ export const CA_DIGEST = "caDigest";
 
 export function computeCaDigest(config: unknown): string {
     const pem: unknown = Reflect.get(Object(config), "oidc_discovery_ca_pem");
-    return createHash("sha256")
-        .update(typeof pem === "string" ? pem.trim() : "")
-        .digest("hex");
+    return hash("sha256", typeof pem === "string" ? pem.trim() : "");
 }
 
 /** The value of an attachment or a role that has the document of its policy or boundary, if the stack declares that. */

@@ -1,5 +1,5 @@
 /** Protects S3 requests with Content-MD5, for stores that lack AWS's newer checksums. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { S3Client } from "@aws-sdk/client-s3";
 
 const COMMANDS_WITH_DATA = ["PutObjectCommand", "UploadPartCommand", "DeleteObjectsCommand"];
@@ -21,9 +21,7 @@ export function useContentMd5(client: S3Client): void {
                 const others = Object.entries(request.headers).filter(
                     ([name]) => !/^x-amz-(sdk-)?checksum-/.test(name),
                 );
-                const digest = createHash("md5")
-                    .update(request.body ?? "")
-                    .digest("base64");
+                const digest = hash("md5", request.body ?? "", "base64");
                 request.headers = { ...Object.fromEntries(others), "content-md5": digest };
                 return next(args);
             },

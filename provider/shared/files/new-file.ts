@@ -28,11 +28,7 @@ export async function writeNewFile(path: string, text: string, mode: number): Pr
 
 /** Creates a file and flushes it to disk. Throws `EEXIST` if the file already exists. */
 export async function writeDurably(path: string, content: string | Buffer, mode: number): Promise<void> {
-    const handle = await open(path, "wx", mode);
-    try {
-        await handle.writeFile(content);
-        await handle.sync();
-    } finally {
-        await handle.close();
-    }
+    await using handle = await open(path, "wx", mode);
+    await handle.writeFile(content);
+    await handle.sync();
 }

@@ -48,14 +48,10 @@ export function readFileBytes(path: string, limit: Limit): Buffer {
 
 export async function readFileBytesAsync(path: string, limit: Limit): Promise<Buffer> {
     const subject = `The file ${path}`;
-    const handle = await open(path, "r");
-    try {
-        checkStats(await handle.stat(), subject, limit);
-        const stream = handle.createReadStream({ autoClose: false, highWaterMark: CHUNK_BYTES });
-        return await readStream(stream, subject, limit);
-    } finally {
-        await handle.close();
-    }
+    await using handle = await open(path, "r");
+    checkStats(await handle.stat(), subject, limit);
+    const stream = handle.createReadStream({ autoClose: false, highWaterMark: CHUNK_BYTES });
+    return await readStream(stream, subject, limit);
 }
 
 function decode(bytes: Buffer, subject: string, limit: Limit): string {

@@ -55,7 +55,6 @@ const leaderSchema = z.object({
     ha_enabled: z.boolean(),
     is_self: z.boolean().default(false),
     leader_address: z.string().default(""),
-    leader_cluster_address: z.string().default(""),
     active_time: z.string().default(""),
     raft_applied_index: z.int().nonnegative().default(0),
     raft_committed_index: z.int().nonnegative().default(0),

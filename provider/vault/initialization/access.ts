@@ -2,7 +2,7 @@
  * Describes who can sign in to a cluster that VaultInitialization manages: its administrators and its nodes. The
  * conditions are those of Vault's `cert` auth method: one exact certificate, or an authority and a name.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { z } from "zod";
 import { tryReadBundle } from "../../pki/x509/file-formats";
 import { parseBundle, isIssuedBy } from "../../pki/x509/issuance";
@@ -97,7 +97,7 @@ function listEntries(admin: Administrator, authorities: readonly ParsedCertifica
                 subject: { equals: commonName },
             },
         }));
-    const fingerprint = sha256(certificate.x509.raw);
+    const fingerprint = hash("sha256", certificate.x509.raw);
     const issuer = authorities.find((authority) => isIssuedBy(certificate, authority));
     const [commonName = "", secondName] = certificate.commonNames;
     const conditions = {
@@ -259,7 +259,7 @@ function describeNodes(vault: string, value: unknown): Access {
 
 /** Identifies an authority by its name and key: if it is renewed with both, its certificates stay valid. */
 function identifyAuthority({ subject, publicKey }: ParsedCertificate): string {
-    return sha256(Buffer.concat([subject, publicKey.export({ type: "spki", format: "der" })]));
+    return hash("sha256", Buffer.concat([subject, publicKey.export({ type: "spki", format: "der" })]));
 }
 
 /** Includes the start of the identifier, because a new authority often has the name of the old one. */
@@ -269,8 +269,4 @@ function formatAuthority(authority: ParsedCertificate): string {
 
 function formatValidity({ notBefore, notAfter }: ParsedCertificate) {
     return { notBefore: notBefore.toISOString(), notAfter: notAfter.toISOString() };
-}
-
-function sha256(data: Buffer): string {
-    return createHash("sha256").update(data).digest("hex");
 }

@@ -20,30 +20,10 @@ export interface AutopilotChoice {
     readonly minQuorum?: number | undefined;
 }
 
-/** The complete autopilot configuration to send to the server. Durations are strings such as "5m" or "10s". */
-export interface AutopilotConfiguration {
-    /** False only for a single-node cluster. */
-    readonly cleanupDeadServers: boolean;
-    readonly deadServerLastContactThreshold: string;
-    /** 0 for a single-node cluster, where the setting has no effect. */
-    readonly minQuorum: number;
-    /** How long a new node must be healthy before it votes. */
-    readonly serverStabilizationTime: string;
-}
-
-export type AutopilotResult =
-    | { readonly accepted: true; readonly configuration: AutopilotConfiguration }
-    | {
-          readonly accepted: false;
-          /** Each failure's property is `deadServerLastContactThreshold` or `minQuorum`. */
-          readonly failures: readonly CheckFailure[];
-      };
-
 /** The server rejects a smaller `min_quorum` when dead server cleanup is enabled. */
 export const LOWEST_MIN_QUORUM = 3;
 
-const DEFAULT_THRESHOLD = "5m";
-const STABILIZATION_TIME = "10s";
+export const DEFAULT_THRESHOLD = "5m";
 
 const MINUTE_MS = 60_000;
 const MIN_THRESHOLD_MS = 2 * MINUTE_MS;
@@ -52,24 +32,16 @@ const HOUR_MS = 60 * MINUTE_MS;
 /** Below this, autopilot removes live nodes, which must then be wiped before they can rejoin. */
 const UNSAFE_THRESHOLD_MS = MINUTE_MS;
 
-/** Returns the configuration for a cluster of this size, or the reasons why the settings would endanger it. */
-export function resolveAutopilot(nodeCount: ClusterSize, settings: AutopilotChoice = {}): AutopilotResult {
+/** Returns the reasons why the settings would endanger a cluster of this size. */
+export function findAutopilotFailures(
+    nodeCount: ClusterSize,
+    settings: AutopilotChoice = {},
+): CheckFailure[] {
     const { deadServerLastContactThreshold: threshold = DEFAULT_THRESHOLD, minQuorum } = settings;
-    const failures = [...validateThreshold(threshold), ...validateMinQuorum(nodeCount, minQuorum)];
-    if (failures.length > 0) return { accepted: false, failures };
-    const isSingleNode = nodeCount < LOWEST_MIN_QUORUM;
-    return {
-        accepted: true,
-        configuration: {
-            cleanupDeadServers: !isSingleNode,
-            deadServerLastContactThreshold: threshold,
-            minQuorum: isSingleNode ? 0 : (minQuorum ?? LOWEST_MIN_QUORUM),
-            serverStabilizationTime: STABILIZATION_TIME,
-        },
-    };
+    return [...validateThreshold(threshold), ...validateMinQuorum(nodeCount, minQuorum)];
 }
 
-export function validateThreshold(threshold: string): readonly CheckFailure[] {
+function validateThreshold(threshold: string): readonly CheckFailure[] {
     const property = "deadServerLastContactThreshold";
     const durationMs = tryParseDuration(threshold);
     const remedy = `Use 2m to 15m, or leave it out for the default, ${DEFAULT_THRESHOLD}.`;

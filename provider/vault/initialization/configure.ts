@@ -6,7 +6,7 @@ import { z } from "zod";
 import { parseDuration } from "../../shared/duration";
 import { get, listKeys, post, remove, type Session } from "../client/calls";
 import { buildAdministratorRole, ROLE_PREFIX, getRoleName, type Administrator } from "./administrators";
-import { resolveAutopilot, type AutopilotConfiguration } from "./autopilot";
+import { DEFAULT_THRESHOLD, LOWEST_MIN_QUORUM } from "./autopilot";
 import { anySchema } from "../client/client";
 import type { VaultInitializationInputs } from "./inputs";
 import { ADMINISTRATOR_POLICY, NODE_POLICY, POLICIES, TOKEN_SECONDS } from "./policies";
@@ -35,7 +35,7 @@ export async function configureCluster(session: Session, inputs: VaultInitializa
     for (const name of Object.keys(POLICIES)) await writePolicy(session, name);
     for (const administrator of inputs.administrators) await writeAdministrator(session, administrator);
     if (inputs.node !== undefined) await writeRole(session, NODE_ROLE, buildNodeRole(inputs.node));
-    await post(session, AUTOPILOT_PATH, buildAutopilotBody(getAutopilotConfiguration(inputs)));
+    await post(session, AUTOPILOT_PATH, buildAutopilotBody(inputs));
 }
 
 export async function writeAdministrator(session: Session, administrator: Administrator): Promise<void> {
@@ -82,8 +82,7 @@ export async function detectDrift(
 ): Promise<readonly string[]> {
     const drifted: string[] = [];
     const autopilot = await read(session, AUTOPILOT_PATH);
-    if (!hasProperties(autopilot, buildAutopilotBody(getAutopilotConfiguration(inputs))))
-        drifted.push("autopilot");
+    if (!hasProperties(autopilot, buildAutopilotBody(inputs))) drifted.push("autopilot");
     for (const [name, policy] of Object.entries(POLICIES))
         if (!hasProperties(await read(session, `sys/policies/acl/${name}`), { policy })) {
             drifted.push("policies");
@@ -118,19 +117,17 @@ export function buildNodeRole(node: NonNullable<VaultInitializationInputs["node"
     };
 }
 
-/** Returns the autopilot configuration. The inputs are already validated, so the error is unreachable. */
-function getAutopilotConfiguration({ nodes, autopilot }: VaultInitializationInputs): AutopilotConfiguration {
-    const result = resolveAutopilot(nodes, autopilot);
-    if (result.accepted) return result.configuration;
-    throw new Error(result.failures.map(({ reason }) => reason).join(" "));
-}
-
-export function buildAutopilotBody(configuration: AutopilotConfiguration): JsonObject {
+export function buildAutopilotBody({
+    nodes,
+    autopilot,
+}: Pick<VaultInitializationInputs, "nodes" | "autopilot">): JsonObject {
+    const { deadServerLastContactThreshold: threshold = DEFAULT_THRESHOLD, minQuorum } = autopilot;
+    const isSingleNode = nodes < LOWEST_MIN_QUORUM;
     return {
-        cleanup_dead_servers: configuration.cleanupDeadServers,
-        dead_server_last_contact_threshold: formatGoDuration(configuration.deadServerLastContactThreshold),
-        min_quorum: configuration.minQuorum,
-        server_stabilization_time: formatGoDuration(configuration.serverStabilizationTime),
+        cleanup_dead_servers: !isSingleNode,
+        dead_server_last_contact_threshold: formatGoDuration(threshold),
+        min_quorum: isSingleNode ? 0 : (minQuorum ?? LOWEST_MIN_QUORUM),
+        server_stabilization_time: "10s",
     };
 }
 

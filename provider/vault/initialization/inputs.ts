@@ -13,7 +13,7 @@ import {
     findSignInProblem,
     getRoleName,
 } from "./administrators";
-import { CLUSTER_SIZES, resolveAutopilot, type AutopilotChoice, type ClusterSize } from "./autopilot";
+import { CLUSTER_SIZES, findAutopilotFailures, type AutopilotChoice, type ClusterSize } from "./autopilot";
 import { developmentSchema, validateDevelopment } from "./development";
 import { normalisePgpKey } from "./pgp";
 import { readBundle, withoutTrustedBlocks } from "../../pki/x509/file-formats";
@@ -216,9 +216,8 @@ function validateShares(inputs: Planned): readonly CheckFailure[] {
 
 function validateAutopilot({ autopilot, nodes }: Planned): readonly CheckFailure[] {
     if (!isKnown<AutopilotChoice>(autopilot) || !isKnown<ClusterSize>(nodes)) return [];
-    const result = resolveAutopilot(nodes, autopilot);
-    if (result.accepted) return [];
-    return result.failures.map(({ property, reason }) => ({ property: `autopilot.${property}`, reason }));
+    const failures = findAutopilotFailures(nodes, autopilot);
+    return failures.map(({ property, reason }) => ({ property: `autopilot.${property}`, reason }));
 }
 
 function validateAuditDevices({ auditDevices, product }: Planned): readonly CheckFailure[] {

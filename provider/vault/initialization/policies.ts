@@ -72,9 +72,8 @@ export const REQUIRED_PERMISSIONS: readonly PolicyRule[] = [
  */
 export function findMissingPermissions(
     granted: Readonly<Record<string, readonly string[]>>,
-    required: readonly PolicyRule[] = REQUIRED_PERMISSIONS,
 ): readonly string[] {
-    return required.flatMap(({ path, capabilities }) => {
+    return REQUIRED_PERMISSIONS.flatMap(({ path, capabilities }) => {
         const actual = granted[path] ?? [];
         if (actual.includes("root")) return [];
         return capabilities

@@ -1,5 +1,5 @@
 /** Takes a change of the recovery shares one step further in each update. The holders act between updates. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { isSameJson } from "../../engine/changes";
 import { PartialFailure, type Context } from "../../engine/resource";
 import type { VaultAccess } from "../client/connect";
@@ -146,7 +146,5 @@ async function closeChange(
 }
 
 function hashKeys({ pgpKeys = [] }: State): string {
-    return createHash("sha256")
-        .update([...pgpKeys].sort().join())
-        .digest("hex");
+    return hash("sha256", [...pgpKeys].sort().join());
 }

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { PortcullisError } from "../../shared/errors";
 import { closeAfter, type Session } from "../client/calls";
-import type { Connection, VaultClientOptions, VaultServer, VaultTarget } from "../client/client";
+import type { Connection, VaultServer, VaultTarget } from "../client/client";
 import { VaultRefusal } from "../client/errors";
 import { readHealth, type Health } from "../client/node-status";
 import { locatePage } from "../../shared/manual";
@@ -49,7 +49,6 @@ export interface SaveOptions {
      * 60000.
      */
     readonly longTransferMs?: number;
-    readonly clientOptions?: VaultClientOptions;
 }
 
 /** A progress report. `index` is a position in Vault's Raft log. */
@@ -76,7 +75,7 @@ const MAX_ATTEMPTS = 10;
  */
 export async function saveSnapshot(options: SaveOptions): Promise<SavedSnapshot> {
     validateLocation(options.location);
-    return closeAfter(await connectToActiveNode(options.vault, options.clientOptions), async (node) => {
+    return closeAfter(await connectToActiveNode(options.vault), async (node) => {
         options.report({ event: "active-node", address: node.target.address });
         const sessions: LoginSession[] = [];
         const signIn = async (): Promise<string> => {

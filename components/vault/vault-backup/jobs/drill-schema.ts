@@ -1,7 +1,6 @@
 /** Defines the defaults and limits of VaultBackup's `drill` argument, which schedules test restores. */
 import { z } from "zod";
-import { PortcullisError } from "../../../../provider/shared/errors";
-import { parseRange } from "../../../../provider/shared/ranges";
+import { isRange, parseRange } from "../../../../provider/shared/ranges";
 import { imageField } from "../../../kubernetes/api/fields";
 import { checkedText, textField } from "../../../shared/arguments/fields";
 import { isGiven, refuseIf, rule } from "../../../shared/arguments/rules";
@@ -98,15 +97,10 @@ function isHttpsOn443(text: string): boolean {
 
 /** Checks that Kubernetes accepts the CIDR: it has a prefix length, no host bits, and is not IPv4-mapped IPv6. */
 function isCanonicalCidr(cidr: string): boolean {
-    if (!cidr.includes("/")) return false;
-    try {
-        const { family, first } = parseRange(cidr);
-        const address = cidr.slice(0, cidr.indexOf("/"));
-        // `parseRange` reports an IPv4-mapped address as family 4, although it contains ":". There are no host bits if
-        // the address is the first of its range.
-        return (family === 6) === address.includes(":") && parseRange(address).first === first;
-    } catch (error) {
-        if (error instanceof PortcullisError) return false;
-        throw error;
-    }
+    if (!cidr.includes("/") || !isRange(cidr)) return false;
+    const { family, first } = parseRange(cidr);
+    const address = cidr.slice(0, cidr.indexOf("/"));
+    // `parseRange` reports an IPv4-mapped address as family 4, although it contains ":". There are no host bits if
+    // the address is the first of its range.
+    return (family === 6) === address.includes(":") && parseRange(address).first === first;
 }

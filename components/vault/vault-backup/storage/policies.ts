@@ -1,7 +1,7 @@
 /** Builds the policy documents for VaultBackup's bucket, its KMS key and its IAM roles. */
 import { RECEIPT_EXTENSION } from "../../../../provider/vault/snapshot/names";
 import {
-    accountPrincipal,
+    allowAccount,
     keyAdminStatement,
     policyDocument,
     SEAL_ACTIONS,
@@ -65,11 +65,7 @@ export function buildBackupKeyPolicy(scope: ArnScope): PolicyDocument {
     return policyDocument([
         keyAdminStatement(scope),
         {
-            Sid: "SnapshotsThroughS3",
-            Effect: "Allow",
-            Principal: accountPrincipal(scope),
-            Action: ["kms:Decrypt", "kms:GenerateDataKey"],
-            Resource: ["*"],
+            ...allowAccount("SnapshotsThroughS3", scope, ["kms:Decrypt", "kms:GenerateDataKey"]),
             Condition: viaS3Condition(scope),
         },
     ]);

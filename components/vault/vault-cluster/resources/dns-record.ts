@@ -4,6 +4,7 @@ import type { GetZoneResult } from "@pulumi/aws/route53/getZone";
 import { z } from "zod";
 import { replaceOptions } from "../../../../provider/engine/classes/internals";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
+import { normalizeHostName } from "../../../kubernetes/api/names";
 import { ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withMockFallback } from "../../../shared/mock-fallback";
@@ -88,7 +89,7 @@ async function warnIfRecordIsDropped(
     const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
     const name = deployed?.outputs.name;
     if (deployed === undefined || typeof name !== "string") return;
-    if (declared.privateZoneId !== undefined && normalizeDnsName(name) === declared.serverName) {
+    if (declared.privateZoneId !== undefined && normalizeHostName(name) === declared.serverName) {
         const zoneId = await valueIfKnown(pulumi.output(declared.privateZoneId));
         if (zoneId === undefined || normalizeZoneId(zoneId) === deployed.outputs.zoneId) return;
     }
@@ -116,7 +117,7 @@ async function verifyZone(
         );
     }
     if (zone.name === undefined) return undefined;
-    const zoneName = normalizeDnsName(zone.name);
+    const zoneName = normalizeHostName(zone.name);
     if (zone.privateZone !== true) {
         refuse(
             context,
@@ -168,7 +169,7 @@ async function findRecord(
 function isAliasOf({ type, aliasTarget }: LiveRecord, balancerName: string | undefined): boolean {
     const target = aliasTarget?.dnsName;
     if (type !== "A" || target === undefined || balancerName === undefined) return false;
-    return normalizeDnsName(target).replace(/^dualstack\./, "") === normalizeDnsName(balancerName);
+    return normalizeHostName(target).replace(/^dualstack\./, "") === normalizeHostName(balancerName);
 }
 
 /**
@@ -220,10 +221,6 @@ async function warnIfNotAssociated(
 
 function normalizeZoneId(id: string): string {
     return id.replace(/^\/hostedzone\//, "");
-}
-
-function normalizeDnsName(name: string): string {
-    return name.toLowerCase().replace(/\.$/, "");
 }
 
 function refuse({ name }: ClusterContext, reason: string): never {

@@ -1,6 +1,6 @@
 /** Builds the statements of a seal key's policy, and the policies of its replicas. */
 import {
-    accountPrincipal,
+    allowAccount,
     keyAdminStatement,
     policyDocument,
     SEAL_ACTIONS,
@@ -10,10 +10,6 @@ import {
     type Statement,
 } from "../../../shared/iam/policies";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
-
-function allowAccount(Sid: string, scope: ArnScope, Action: readonly string[]): Statement {
-    return { Sid, Effect: "Allow", Principal: accountPrincipal(scope), Action, Resource: ["*"] };
-}
 
 export function allowSealing(Sid: string, scope: ArnScope, roles: string | readonly string[]): Statement {
     const Condition = { ArnEquals: { "aws:PrincipalArn": roles } };

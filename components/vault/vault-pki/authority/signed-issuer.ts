@@ -2,7 +2,7 @@
  * Imports VaultPki's signed issuer and its CA certificates into Vault, and makes that issuer the mount's default. Also
  * pins the CA chain (`manual_chain`) of every issuer, including former issuers that this one has replaced.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { SignedCertificates } from "../../../../provider/pki/classes/signed-certificates";
 import type { PkiContext } from "../context";
@@ -136,11 +136,8 @@ async function lookUpChains(
     { lookups, lastUpdate, warn }: PkiContext,
     lookupGuard: LookupGuard,
 ): Promise<ChosenChains> {
-    const digest = createHash("sha256")
-        .update(
-            [backend, validated.certificate, validated.parents.intermediate, validated.parents.root].join(),
-        )
-        .digest("hex");
+    const { certificate, parents } = validated;
+    const digest = hash("sha256", [backend, certificate, parents.intermediate, parents.root].join());
     try {
         const storedIssuers = await lookups.listIssuers(backend);
         const chains = chooseChains(storedIssuers, validated);

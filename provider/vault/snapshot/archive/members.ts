@@ -23,7 +23,6 @@ export interface SnapshotMeta {
     readonly term: number;
     /** The cluster's Raft nodes, each as `<id>@<address>`. */
     readonly nodes: readonly string[];
-    readonly formatVersion: number;
     /** The size of `state.bin` in bytes. */
     readonly stateSize: number;
     /** The id of the server's seal key, if the archive names one. */
@@ -81,9 +80,9 @@ export function validateMembers(members: ReadonlyMap<MemberName, Member>): Snaps
 export function parseMeta(content: Buffer): Omit<SnapshotMeta, "sealedSums"> {
     const parsed = metaSchema.safeParse(tryParseJson(content.toString("utf8")));
     if (!parsed.success) throw invalidArchiveError("The archive's meta.json is not from a Raft snapshot.");
-    const { Version, Index, Term, Size, Configuration } = parsed.data;
+    const { Index, Term, Size, Configuration } = parsed.data;
     const nodes = (Configuration?.Servers ?? []).map(({ ID, Address }) => `${ID}@${Address}`);
-    return { formatVersion: Version, index: Index, term: Term, nodes, stateSize: Size };
+    return { index: Index, term: Term, nodes, stateSize: Size };
 }
 
 /** Parses lines of `<digest>  <name>`. Requires exactly one line each for meta.json and state.bin. */

@@ -7,7 +7,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { getRecoverySocketPath } from "../../../../components/vault/vault-cluster/node/server-config";
 import { buildAutopilotBody } from "../../../../provider/vault/initialization/configure";
-import { resolveAutopilot } from "../../../../provider/vault/initialization/autopilot";
 import { pollUntil } from "../../../../tools/services/shared/poll";
 import {
     keepConfiguration,
@@ -31,9 +30,7 @@ describe("a cluster of five nodes", function () {
 
     before(async function () {
         at = foundOrSkip(this, await ground());
-        const decision = resolveAutopilot(5);
-        assert(decision.accepted);
-        const autopilot = buildAutopilotBody(decision.configuration);
+        const autopilot = buildAutopilotBody({ nodes: 5, autopilot: {} });
         cluster = await at.cluster({ telemetry: true, change: keepConfiguration, autopilot });
     });
     afterEach(() => writer?.stop());
@@ -170,10 +167,8 @@ describe("a cluster of five nodes", function () {
         };
 
         before(async () => {
-            const decision = resolveAutopilot(5);
-            assert(decision.accepted);
             const body = {
-                ...buildAutopilotBody(decision.configuration),
+                ...buildAutopilotBody({ nodes: 5, autopilot: {} }),
                 // The least that the server takes: with five minutes, the default, the later tests would wait for as long.
                 dead_server_last_contact_threshold: "60s",
                 server_stabilization_time: "1s",

@@ -1,7 +1,7 @@
 /** What a cluster tells of itself fits into VaultInitialization whole, whatever the cluster is. */
 import { beforeAll, expect, test } from "@jest/globals";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
-import { resolveAutopilot, type ClusterSize } from "../../../../../provider/vault/initialization/autopilot";
+import type { ClusterSize } from "../../../../../provider/vault/initialization/autopilot";
 import { vaultInitialization } from "../../../../../provider/vault/initialization/initialization";
 import { makeHolders, NOW, type Holders } from "../../../../support/shared/holders";
 import { HOLDER_A, HOLDER_B, HOLDER_C } from "../../../../support/pki/pgp-keys";
@@ -65,9 +65,7 @@ test.each(SIZES.flatMap((size) => (["openbao", "vault"] as const).map((product) 
             autopilot: changes.autopilot ?? {},
         });
         expect(inputs.auditDevices).toEqual(changes.product === "vault" ? DEVICES : undefined);
-        expect(resolveAutopilot(nodes, inputs.autopilot as object)).toEqual(
-            resolveAutopilot(nodes, changes.autopilot),
-        );
+        expect(inputs.autopilot).toEqual(changes.autopilot ?? {});
     },
 );
 

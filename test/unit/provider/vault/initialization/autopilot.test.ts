@@ -3,40 +3,49 @@ import { describe, expect, test } from "@jest/globals";
 import * as fc from "fast-check";
 import {
     CLUSTER_SIZES,
-    resolveAutopilot,
+    findAutopilotFailures,
+    type AutopilotChoice,
     type ClusterSize,
 } from "../../../../../provider/vault/initialization/autopilot";
+import { buildAutopilotBody } from "../../../../../provider/vault/initialization/configure";
 
 const NET = {
-    cleanupDeadServers: true,
-    deadServerLastContactThreshold: "5m",
-    minQuorum: 3,
-    serverStabilizationTime: "10s",
+    cleanup_dead_servers: true,
+    dead_server_last_contact_threshold: "5m0s",
+    min_quorum: 3,
+    server_stabilization_time: "10s",
 };
+
+function accept(nodes: ClusterSize, autopilot: AutopilotChoice = {}): object {
+    expect(findAutopilotFailures(nodes, autopilot)).toEqual([]);
+    return buildAutopilotBody({ nodes, autopilot });
+}
 
 describe("defaults", () => {
     test.each([3, 5, 7] as const)("%d nodes remove their dead after 5 minutes, down to 3 voters", (nodes) => {
-        expect(resolveAutopilot(nodes)).toEqual({ accepted: true, configuration: NET });
+        expect(accept(nodes)).toEqual(NET);
     });
 
     test("a single node removes nobody", () => {
-        expect(resolveAutopilot(1)).toEqual({
-            accepted: true,
-            configuration: { ...NET, cleanupDeadServers: false, minQuorum: 0 },
-        });
+        expect(accept(1)).toEqual({ ...NET, cleanup_dead_servers: false, min_quorum: 0 });
     });
 });
 
 describe("threshold", () => {
-    test.each(["2m", "120s", "121s", "5m", "14m", "15m", "900s"])(
-        "%s is accepted as it is written",
-        (text) => {
-            expect(resolveAutopilot(5, { deadServerLastContactThreshold: text })).toEqual({
-                accepted: true,
-                configuration: { ...NET, deadServerLastContactThreshold: text },
-            });
-        },
-    );
+    test.each([
+        ["2m", "2m0s"],
+        ["120s", "2m0s"],
+        ["121s", "2m1s"],
+        ["5m", "5m0s"],
+        ["14m", "14m0s"],
+        ["15m", "15m0s"],
+        ["900s", "15m0s"],
+    ])("%s is accepted, and sent as %s", (text, sent) => {
+        expect(accept(5, { deadServerLastContactThreshold: text })).toEqual({
+            ...NET,
+            dead_server_last_contact_threshold: sent,
+        });
+    });
 
     const TOO_SOON = /^Below one minute, autopilot removes nodes that are alive/;
     const SOON = /^A node may need longer than this/;
@@ -64,14 +73,11 @@ describe("threshold", () => {
         ["5m0", NONE],
     ])("%j is refused, with its own reason and the same remedy", (text, why) => {
         for (const nodes of CLUSTER_SIZES) {
-            const decision = resolveAutopilot(nodes, { deadServerLastContactThreshold: text });
-            expect(decision).toEqual({
-                accepted: false,
-                failures: [
-                    { property: "deadServerLastContactThreshold", reason: expect.stringMatching(why) },
-                ],
-            });
-            expect(JSON.stringify(decision)).toContain("Use 2m to 15m, or leave it out for the default, 5m.");
+            const failures = findAutopilotFailures(nodes, { deadServerLastContactThreshold: text });
+            expect(failures).toEqual([
+                { property: "deadServerLastContactThreshold", reason: expect.stringMatching(why) },
+            ]);
+            expect(JSON.stringify(failures)).toContain("Use 2m to 15m, or leave it out for the default, 5m.");
         }
     });
 });
@@ -85,10 +91,7 @@ describe("minimum of voters", () => {
         [7, 3],
         [7, 7],
     ] as [ClusterSize, number][])("of %d nodes %d is accepted", (nodes, minQuorum) => {
-        expect(resolveAutopilot(nodes, { minQuorum })).toEqual({
-            accepted: true,
-            configuration: { ...NET, minQuorum },
-        });
+        expect(accept(nodes, { minQuorum })).toEqual({ ...NET, min_quorum: minQuorum });
     });
 
     test.each([
@@ -103,19 +106,18 @@ describe("minimum of voters", () => {
         [1, 3, /^A single node has no other voters to keep\. /],
         [1, 0, /^A single node has no other voters to keep\. /],
     ] as [ClusterSize, number, RegExp][])("of %d nodes %d is refused", (nodes, minQuorum, reason) => {
-        expect(resolveAutopilot(nodes, { minQuorum })).toEqual({
-            accepted: false,
-            failures: [{ property: "minQuorum", reason: expect.stringMatching(reason) }],
-        });
+        expect(findAutopilotFailures(nodes, { minQuorum })).toEqual([
+            { property: "minQuorum", reason: expect.stringMatching(reason) },
+        ]);
     });
 });
 
 test("both faults are named at once", () => {
-    const decision = resolveAutopilot(5, { deadServerLastContactThreshold: "10s", minQuorum: 2 });
-    expect(decision).toMatchObject({
-        accepted: false,
-        failures: [{ property: "deadServerLastContactThreshold" }, { property: "minQuorum" }],
-    });
+    const failures = findAutopilotFailures(5, { deadServerLastContactThreshold: "10s", minQuorum: 2 });
+    expect(failures).toMatchObject([
+        { property: "deadServerLastContactThreshold" },
+        { property: "minQuorum" },
+    ]);
 });
 
 test("whatever is accepted keeps a majority of 3 or more, and waits 2 to 15 minutes", async () => {
@@ -126,12 +128,12 @@ test("whatever is accepted keeps a majority of 3 or more, and waits 2 to 15 minu
             fc.constantFrom("s", "m", "h"),
             fc.integer({ min: -2, max: 9 }),
             (nodes, count, unit, minQuorum) => {
-                const decision = resolveAutopilot(nodes, {
+                const failures = findAutopilotFailures(nodes, {
                     deadServerLastContactThreshold: `${count}${unit}`,
                     minQuorum,
                 });
                 const seconds = count * { s: 1, m: 60, h: 3_600 }[unit];
-                expect(decision.accepted).toBe(
+                expect(failures.length === 0).toBe(
                     seconds >= 120 && seconds <= 900 && minQuorum >= 3 && minQuorum <= nodes,
                 );
             },

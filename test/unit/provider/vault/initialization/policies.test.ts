@@ -46,7 +46,7 @@ test("every right alone is missed", () => {
 });
 
 test("a path that is not mentioned, or is denied, grants nothing", () => {
-    const needed = [{ path: "sys/step-down", capabilities: ["update", "sudo"] as const }];
-    expect(findMissingPermissions({}, needed)).toEqual(["update on sys/step-down", "sudo on sys/step-down"]);
-    expect(findMissingPermissions({ "sys/step-down": ["deny"] }, needed)).toHaveLength(2);
+    const { "sys/step-down": _capabilities, ...others } = all;
+    expect(findMissingPermissions(others)).toEqual(["update on sys/step-down", "sudo on sys/step-down"]);
+    expect(findMissingPermissions({ ...others, "sys/step-down": ["deny"] })).toHaveLength(2);
 });
