@@ -5,6 +5,7 @@ import {
     type Profiles,
     type ProfileSettings,
 } from "../../../provider/shared/aws-profiles";
+import { mapValues } from "../../../provider/shared/group-by";
 import { splitWords } from "../sign-in/oidc/open-browser";
 import { parseFlags, type ParsedArgs } from "./flags";
 
@@ -46,7 +47,5 @@ function hasFlags(commandLine: string, flags: ParsedArgs["flags"]): boolean {
 
 /** Strips backslashes from the flags' values, because tools and platforms differ in which backslashes they remove. */
 function withoutBackslashes(flags: ParsedArgs["flags"]): object {
-    return Object.fromEntries(
-        Object.entries(flags).map(([name, value]) => [name, value.replaceAll("\\", "")]),
-    );
+    return mapValues(flags, (value) => value.replaceAll("\\", ""));
 }

@@ -3,7 +3,7 @@ import { fstatSync, writeSync } from "node:fs";
 import { toSignInFailure } from "../session/failure-record";
 import { FAILURE_REASONS } from "../sign-in/failure";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
-import { adviseIfFileError, getSystemCode } from "../../../provider/shared/error-code";
+import { adviseIfFileError, errorCode, getSystemCode } from "../../../provider/shared/error-code";
 
 /** How long to wait for the reader if the pipe is full. */
 const FULL_PIPE_TIMEOUT_MS = 5_000;
@@ -48,5 +48,13 @@ export function formatFailure(error: unknown): { readonly line: string; readonly
     return {
         line: `portcullis: No credentials, because of an unexpected error (${errorName}).${adviseIfFileError(error)}\n`,
         exitCode: 1,
+    };
+}
+
+/** Returns a handler for `catch`. A failure to save must not fail the sign-in that has just succeeded. */
+export function warnNotSaved(subject: string, consequence: string): (error: unknown) => void {
+    return (error) => {
+        const problem = `The ${subject} could not be saved (${errorCode(error)})`;
+        printSync(2, `portcullis: ${problem}: ${consequence}.${adviseIfFileError(error)}\n`);
     };
 }

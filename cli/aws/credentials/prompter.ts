@@ -1,9 +1,11 @@
 /** Prompts the user during an AWS sign-in, on the terminal or through an askpass program. */
 import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { promisify } from "node:util";
 import { PromptCancelled, SignInFailed } from "../sign-in/failure";
 import type { Prompter, Question } from "../sign-in/identity-provider";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
-import { errorCode } from "../../../provider/shared/error-code";
+import { errorCode, getSystemCode } from "../../../provider/shared/error-code";
 import { askOnTerminal, printOnTerminal } from "../../shared/terminal/terminal";
 import { listPromptMethods, type PromptOptions, type PromptMethod } from "./prompt-methods";
 import { resolveProgram } from "../../../provider/shared/files/find-program";
@@ -52,21 +54,17 @@ function noTerminalError(action: string): SignInFailed {
 }
 
 /** Shows the text through the askpass program until this process exits, as OpenSSH does for a security key. */
-function showNotice(methods: readonly PromptMethod[], text: string): Promise<string> {
+async function showNotice(methods: readonly PromptMethod[], text: string): Promise<string> {
     const method = methods.find((candidate) => candidate.kind === "program");
     if (method === undefined) throw noTerminalError(`show the ${QUESTION_NAMES.notice}`);
     const env = { ...process.env, SSH_ASKPASS_PROMPT: "none" };
     const child = spawn(resolveProgram(method.path), [text], { stdio: "ignore", env });
     child.unref();
     process.once("exit", () => child.kill());
-    return new Promise((resolve, reject) => {
-        child.once("spawn", () => {
-            resolve("");
-        });
-        child.once("error", (error) => {
-            reject(cannotRunError(method.path, errorCode(error)));
-        });
+    await once(child, "spawn").catch((error: unknown) => {
+        throw cannotRunError(method.path, errorCode(error));
     });
+    return "";
 }
 
 function cannotRunError(path: string, code: string): SignInFailed {
@@ -89,21 +87,17 @@ async function askWithMethod(method: PromptMethod, question: Question): Promise<
     );
 }
 
-function runAskpass(path: string, question: string): Promise<string | undefined> {
-    return new Promise((resolve, reject) => {
-        const child = execFile(
-            resolveProgram(path),
-            [question],
-            { timeout: ASKPASS_TIMEOUT_MS },
-            (error, stdout) => {
-                if (error !== null && typeof error.code === "string") {
-                    // A string code means that the program could not run. Omit the error: it may hold secret output.
-                    reject(cannotRunError(path, error.code));
-                    return;
-                }
-                resolve(error === null ? stdout.replace(/\r?\n$/, "") : undefined);
-            },
-        );
-        child.stdin?.end();
-    });
+async function runAskpass(path: string, question: string): Promise<string | undefined> {
+    try {
+        const running = promisify(execFile)(resolveProgram(path), [question], {
+            timeout: ASKPASS_TIMEOUT_MS,
+        });
+        running.child.stdin?.end();
+        return (await running).stdout.replace(/\r?\n$/, "");
+    } catch (error) {
+        // A string code means that the program could not run. Omit the error: it may hold secret output.
+        const code = getSystemCode(error);
+        if (code !== undefined) throw cannotRunError(path, code);
+        return undefined;
+    }
 }

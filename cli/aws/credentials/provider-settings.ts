@@ -20,27 +20,19 @@ export function setUpSignIn(
 }
 
 function parseProviderSettings({ flags }: ParsedArgs, kind: ProviderKind, url: string): ProviderSettings {
-    const userSettings = { authenticator: flags.authenticator, username: flags.user };
-    switch (kind) {
-        case "keycloak":
-            return { kind, url, ...userSettings };
-        case "adfs":
-            return { kind, url, ...userSettings, relyingParty: flags["relying-party"] };
-        case "okta": {
-            const factor = parseChoice("factor", flags.factor, ["totp", "push", "sms"]);
-            return { kind, url, ...userSettings, factor };
-        }
-        case "oidc": {
-            const clientId = flags["client-id"];
-            if (clientId === undefined) throw usageError("--provider oidc requires --client-id.");
-            const flow = parseChoice("flow", flags.flow, ["browser", "device"]);
-            const port = flags.port === undefined ? undefined : parsePort(flags.port);
-            const scopes = flags.scopes?.split(",");
-            const secretSource = { file: flags["client-secret-file"], variable: flags["client-secret-env"] };
-            const clientSecret = readClientSecret(secretSource, clientId, process.env);
-            return { kind, url, clientId, flow, clientSecret, username: flags.user, port, scopes };
-        }
+    if (kind !== "oidc") {
+        const factor = parseChoice("factor", flags.factor, ["totp", "push", "sms"]);
+        const { authenticator, user: username, "relying-party": relyingParty } = flags;
+        return { kind, url, authenticator, username, relyingParty, factor };
     }
+    const clientId = flags["client-id"];
+    if (clientId === undefined) throw usageError("--provider oidc requires --client-id.");
+    const flow = parseChoice("flow", flags.flow, ["browser", "device"]);
+    const port = flags.port === undefined ? undefined : parsePort(flags.port);
+    const scopes = flags.scopes?.split(",");
+    const secretSource = { file: flags["client-secret-file"], variable: flags["client-secret-env"] };
+    const clientSecret = readClientSecret(secretSource, clientId, process.env);
+    return { kind, url, clientId, flow, clientSecret, username: flags.user, port, scopes };
 }
 
 function parsePort(text: string): number {

@@ -9,9 +9,8 @@ import { getSession, SIGN_IN_LIMIT_MS } from "../session/session";
 import { SessionStore, type CacheMode } from "../session/store";
 import { SignInFailed } from "../sign-in/failure";
 import { raceWithAbort } from "../../../provider/shared/abortable";
-import { adviseIfFileError, errorCode } from "../../../provider/shared/error-code";
 import type { ParsedArgs, ParsedRequest } from "./flags";
-import { printSync } from "./output";
+import { warnNotSaved } from "./output";
 import { createLockPause } from "./wait-notice";
 import { isAlive } from "../../../provider/shared/files/lock";
 
@@ -55,7 +54,7 @@ export async function renewSession(
             const occasion = isForced ? "command" : isEarly ? "early" : "expiry";
             const renew = async (signal: AbortSignal) => {
                 const credentials = await signInForCredentials({ args, request, store, signal, occasion });
-                await cache.save(credentials).catch(warnNotSaved);
+                await cache.save(credentials).catch(warnNotSaved("session", "the next call signs in again"));
                 return credentials;
             };
             const limitMs = isEarly ? EARLY_LIMIT_MS : SIGN_IN_LIMIT_MS;
@@ -97,13 +96,4 @@ export function watchCallerExit(): AbortSignal {
         controller.abort(new SignInFailed("busy", problem, "Run it again."));
     }, PARENT_POLL_MS).unref();
     return controller.signal;
-}
-
-/** Only warns, because the credentials are valid even if they cannot be cached. */
-function warnNotSaved(error: unknown): void {
-    const code = errorCode(error);
-    printSync(
-        2,
-        `portcullis: The session could not be saved (${code}): the next call signs in again.${adviseIfFileError(error)}\n`,
-    );
 }

@@ -11,9 +11,8 @@ import { SignInFile } from "../session/saved-sign-in";
 import type { SessionStore } from "../session/store";
 import { PromptCancelled, SignInFailed, signInExpiredError } from "../sign-in/failure";
 import type { IdentityProvider, Prompter, IdentityProof } from "../sign-in/identity-provider";
-import { adviseIfFileError, errorCode } from "../../../provider/shared/error-code";
 import type { ParsedRequest } from "./flags";
-import { printSync } from "./output";
+import { warnNotSaved } from "./output";
 import { createLockPause } from "./wait-notice";
 
 const PAUSES_MS = { first: 50, longest: 500 };
@@ -57,7 +56,8 @@ export async function signInOnce(
 
     const signInWithLock = async (): Promise<IdentityProof> => {
         const saved = await signInFile.read();
-        const save = (state: string) => signInFile.write(state, saved).catch(warnNotSaved);
+        const warn = warnNotSaved("sign-in", "the next role will prompt again");
+        const save = (state: string) => signInFile.write(state, saved).catch(warn);
         const session = { state: saved?.state, save, isReadOnly: false, isRejected };
         const signInSilently = () => provider.signIn(SILENT, signal, { ...session, isSilent: true });
         if (occasion === "early") return signInSilently();
@@ -119,13 +119,5 @@ function justCancelledError(): SignInFailed {
         "noTerminal",
         "The sign-in was cancelled.",
         "To be asked again, wait half a minute.",
-    );
-}
-
-function warnNotSaved(error: unknown): void {
-    const code = errorCode(error);
-    printSync(
-        2,
-        `portcullis: The sign-in could not be saved (${code}): the next role will prompt again.${adviseIfFileError(error)}\n`,
     );
 }

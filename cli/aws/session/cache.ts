@@ -7,10 +7,12 @@ import { lacksFileModes, createPrivateFolder, readPrivateFile, writePrivateFile 
 import type { SessionKey } from "./request";
 import type { SessionStore } from "./store";
 
-export interface Cache {
+export interface SessionCache {
     readonly read: () => Promise<Credentials | undefined>;
     /** Saves the credentials. The caller must hold the session's lock. */
     readonly save: (credentials: Credentials) => Promise<void>;
+    /** Encrypts a plaintext file left by an earlier call, because `--cache keyring` ignores plaintext files. */
+    readonly encryptPlaintextFile: () => Promise<void>;
 }
 
 /**
@@ -37,11 +39,6 @@ export function createSessionFolder(): string {
         createPrivateFolder(fallback);
         return fallback;
     }
-}
-
-export interface SessionCache extends Cache {
-    /** Encrypts a plaintext file left by an earlier call, because `--cache keyring` ignores plaintext files. */
-    readonly encryptPlaintextFile: () => Promise<void>;
 }
 
 /** Creates one request's cache. An entry's `place` is "here" (plaintext), "encrypted" or "keyring" (legacy). */

@@ -1,5 +1,5 @@
 /** Renews an AWS session once for all concurrent processes: the lock holder signs in, and the others wait. */
-import type { Cache } from "./cache";
+import type { SessionCache } from "./cache";
 import { isFresh, isUsable, type Credentials } from "./credentials";
 import type { FailureRecord, TimeRecord } from "./failure-record";
 import { pollWithLock, type Lock } from "./lock";
@@ -12,7 +12,7 @@ export interface SessionDeps {
     readonly isForced?: boolean;
     readonly now: () => Date;
     readonly sleep: (milliseconds: number) => Promise<void>;
-    readonly cache: Pick<Cache, "read">;
+    readonly cache: Pick<SessionCache, "read">;
     readonly failures: FailureRecord;
     /** When an early renewal was last tried. */
     readonly earlyRenewals: TimeRecord;

@@ -1,11 +1,10 @@
 /** Implements a minimal browser for sign-in pages: cookies, redirects and forms over HTTPS, but no scripts. */
 import { CookieJar } from "tough-cookie";
-import { createAgent, type NetworkOptions } from "../../../provider/shared/https/agent";
-import { sendHttpRequest, type HttpResponse } from "../../../provider/shared/https/send-request";
-import { TransportFailure } from "../../../provider/shared/https/failure";
+import type { NetworkOptions } from "../../../provider/shared/https/agent";
+import type { HttpResponse } from "../../../provider/shared/https/send-request";
 import { SignInFailed } from "./failure";
 import { parsePage, type Form, type Page } from "./forms/page";
-import { throwIfOutage, unreachableError } from "./unreachable";
+import { sendSignInRequest } from "./unreachable";
 import { MAX_TAGS } from "../../../provider/shared/input/limits";
 
 /** The time for each request. A slower identity provider counts as down. */
@@ -114,29 +113,22 @@ export class Browser {
         }
         this.#signal.throwIfAborted();
         const cookie = await this.#cookies.getCookieString(address.href);
-        try {
-            const response = await sendHttpRequest({
-                url: address,
-                method,
-                body,
-                agent: createAgent(address, this.#network),
-                signal: this.#signal,
-                timeoutMs: TIMEOUT_MS,
-                headers: {
-                    Accept: type === "application/json" ? type : "text/html",
-                    ...(type !== undefined && { "Content-Type": type }),
-                    ...(cookie !== "" && { Cookie: cookie }),
-                },
-            });
-            throwIfOutage(response, address);
-            for (const setCookie of response.cookies) {
-                await this.#cookies.setCookie(setCookie, address.href, { ignoreError: true });
-            }
-            return response;
-        } catch (error) {
-            this.#signal.throwIfAborted();
-            throw error instanceof TransportFailure ? unreachableError(error, address) : error;
+        const response = await sendSignInRequest(address, this.#network, {
+            method,
+            body,
+            signal: this.#signal,
+            timeoutMs: TIMEOUT_MS,
+            headers: {
+                Accept: type === "application/json" ? type : "text/html",
+                ...(type !== undefined && { "Content-Type": type }),
+                ...(cookie !== "" && { Cookie: cookie }),
+            },
+        });
+
+        for (const setCookie of response.cookies) {
+            await this.#cookies.setCookie(setCookie, address.href, { ignoreError: true });
         }
+        return response;
     }
 }
 

@@ -1,7 +1,12 @@
-/** Turns network failures during an AWS sign-in into errors with a remedy. */
+/** Sends the requests of an AWS sign-in, and turns their network failures into errors with a remedy. */
+import { createAgent, type NetworkOptions } from "../../../provider/shared/https/agent";
 import { explainFailure, type Explanation, type ClientReason } from "../../../provider/shared/https/explain";
-import type { TransportFailure } from "../../../provider/shared/https/failure";
-import type { HttpResponse } from "../../../provider/shared/https/send-request";
+import { TransportFailure } from "../../../provider/shared/https/failure";
+import {
+    sendHttpRequest,
+    type HttpRequest,
+    type HttpResponse,
+} from "../../../provider/shared/https/send-request";
 import { SignInFailed } from "./failure";
 
 const RETRY_REMEDY = "Check the address and this machine's network, and run again.";
@@ -52,4 +57,20 @@ function explain(reason: ClientReason, systemCode = "unknown"): Explanation {
         case "other":
             return { why: `the connection failed (${systemCode})`, remedy: RETRY_REMEDY };
     }
+}
+
+/** Sends a request to an identity provider or to AWS's console. A failure or an outage is thrown as `SignInFailed`. */
+export async function sendSignInRequest(
+    url: URL,
+    network: NetworkOptions,
+    request: Omit<HttpRequest, "url" | "agent">,
+): Promise<HttpResponse> {
+    const response = await sendHttpRequest({ ...request, url, agent: createAgent(url, network) }).catch(
+        (error: unknown) => {
+            request.signal?.throwIfAborted();
+            throw error instanceof TransportFailure ? unreachableError(error, url) : error;
+        },
+    );
+    throwIfOutage(response, url);
+    return response;
 }

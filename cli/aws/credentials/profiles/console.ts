@@ -12,9 +12,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { PARTITIONS, REGIONAL_ONLY_PARTITIONS, SIGN_IN_HOSTS } from "../../../../provider/aws/api/partitions";
-import { createAgent, type NetworkOptions } from "../../../../provider/shared/https/agent";
-import { TransportFailure } from "../../../../provider/shared/https/failure";
-import { sendHttpRequest } from "../../../../provider/shared/https/send-request";
+import type { NetworkOptions } from "../../../../provider/shared/https/agent";
 import { tryParseJson } from "../../../../provider/shared/json";
 import type { Credentials } from "../../session/credentials";
 import { parseEndpoint } from "../../session/endpoint";
@@ -22,7 +20,7 @@ import { findEndpointVariable } from "../../session/endpoint-override";
 import { createPrivateFolder } from "../../session/private-file";
 import { SignInFailed } from "../../sign-in/failure";
 import { openBrowser } from "../../sign-in/oidc/open-browser";
-import { throwIfOutage, unreachableError } from "../../sign-in/unreachable";
+import { sendSignInRequest } from "../../sign-in/unreachable";
 import { buildRequest, type ParsedArgs } from "../flags";
 import { resolveNetwork } from "../network";
 import { printSync } from "../output";
@@ -85,17 +83,13 @@ async function fetchSignInToken(
         Action: "getSigninToken",
         Session: JSON.stringify({ sessionId, sessionKey, sessionToken }),
     };
-    const response = await sendHttpRequest({
-        url: `${endpoint.href}?${new URLSearchParams(query).toString()}`,
+    const url = new URL(`?${new URLSearchParams(query).toString()}`, endpoint);
+    const response = await sendSignInRequest(url, network, {
         method: "GET",
         headers: {},
         body: "",
-        agent: createAgent(endpoint, network),
         timeoutMs: TIMEOUT_MS,
-    }).catch((error: unknown) => {
-        throw error instanceof TransportFailure ? unreachableError(error, endpoint) : error;
     });
-    throwIfOutage(response, endpoint);
     const answer = z.object({ SigninToken: z.string() }).safeParse(tryParseJson(response.body)).data;
     if (answer !== undefined) return answer.SigninToken;
     const problem = `${endpoint.host} gave no sign-in token (status ${response.status}).`;

@@ -1,13 +1,11 @@
 /** Sets up the `openid-client` library with this project's proxy and CA settings, and translates its errors. */
 import type * as library from "openid-client" with { "resolution-mode": "import" };
-import { createAgent, type NetworkOptions } from "../../../../provider/shared/https/agent";
-import { sendHttpRequest } from "../../../../provider/shared/https/send-request";
-import { TransportFailure } from "../../../../provider/shared/https/failure";
+import type { NetworkOptions } from "../../../../provider/shared/https/agent";
 import { getSystemCode } from "../../../../provider/shared/error-code";
 import { toShortLine } from "../../../../provider/shared/text/one-line";
 import { redactSecrets } from "../../../../provider/shared/text/redaction";
 import { SignInFailed } from "../failure";
-import { throwIfOutage, unreachableError } from "../unreachable";
+import { sendSignInRequest } from "../unreachable";
 
 const TIMEOUT_MS = 30_000;
 
@@ -42,20 +40,14 @@ export async function discoverClient(
 
 function createFetch(network: NetworkOptions, signal: AbortSignal): library.CustomFetch {
     return async (url, { method, headers, body }) => {
-        const address = new URL(url);
-        const response = await sendHttpRequest({
-            url: address,
+        const response = await sendSignInRequest(new URL(url), network, {
             method,
             headers,
-            agent: createAgent(address, network),
             signal,
             timeoutMs: TIMEOUT_MS,
             // The supported flows send either a form or no body.
             body: body instanceof URLSearchParams || typeof body === "string" ? body.toString() : "",
-        }).catch((error: unknown) => {
-            throw error instanceof TransportFailure ? unreachableError(error, address) : error;
         });
-        throwIfOutage(response, address);
         const contentType = response.headers["content-type"];
         const { status } = response;
         const text =

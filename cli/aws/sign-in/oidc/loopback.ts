@@ -1,4 +1,5 @@
 /** Runs the local HTTP server that receives the browser's redirect after an OpenID Connect sign-in (RFC 8252, 7.3). */
+import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import { SignInFailed } from "../failure";
 import { raceWithAbort } from "../../../../provider/shared/abortable";
@@ -20,9 +21,7 @@ export interface Loopback {
  */
 export async function listenForRedirect(port: number, state: string): Promise<Loopback> {
     const server = createServer();
-    await new Promise<void>((resolve, reject) => {
-        server.once("error", reject).listen(port, "127.0.0.1", resolve);
-    }).catch((error: unknown) => {
+    await once(server.listen(port, "127.0.0.1"), "listening").catch((error: unknown) => {
         throw new SignInFailed(
             "settings",
             `Cannot listen on port ${port} of 127.0.0.1 (${getSystemCode(error) ?? "unknown"}).`,
