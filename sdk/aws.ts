@@ -3,13 +3,7 @@ export {
     FederatedCredentials,
     type FederatedRole,
 } from "../components/aws/federated-credentials/federated-credentials";
-export type {
-    FederatedCredentialsArgs,
-    FederatedRoleArgs,
-    LongLivedKeysGuardArgs,
-    OidcTrustArgs,
-    SamlTrustArgs,
-} from "../components/aws/federated-credentials/args";
+export type * from "../components/aws/federated-credentials/args";
 export {
     CliProfile,
     type AdfsSignInArgs,
@@ -20,11 +14,7 @@ export {
     type SignInArgs,
 } from "../provider/aws/classes/cli-profile";
 export { SshKeyRotation } from "../components/ssh/ssh-key-rotation/ssh-key-rotation";
-export type {
-    RotationAlarmsArgs,
-    RotationVpcArgs,
-    SshKeyRotationArgs,
-} from "../components/ssh/ssh-key-rotation/args";
+export type * from "../components/ssh/ssh-key-rotation/args";
 export { SshCertificates, type VaultSigning } from "../components/ssh/ssh-certificates/ssh-certificates";
 export type { SshCertificatesArgs, SshVaultArgs } from "../components/ssh/ssh-certificates/args";
 export type { SshWorkerTag } from "../components/ssh/worker-tag";

@@ -4,16 +4,7 @@ export {
     type IssuerHandle,
     type IssuerHandles,
 } from "../components/kubernetes/cert-issuers/cert-issuers";
-export type {
-    CertIssuersArgs,
-    CertManagerChartArgs,
-    DnsIdentityArgs,
-    ExistingCertManagerArgs,
-    LetsEncryptArgs,
-    SecretKeyArgs,
-    VaultAuthArgs,
-    VaultIssuerArgs,
-} from "../components/kubernetes/cert-issuers/args";
+export type * from "../components/kubernetes/cert-issuers/args";
 export type { AlertRuleArgs } from "../components/kubernetes/alerts";
 export type { IssuerLimits } from "../components/kubernetes/api/issuer";
 export type { KeyAlgorithm } from "../provider/pki/x509/keys";
@@ -48,12 +39,7 @@ export type {
     ObjectLockArgs,
     VaultBackupArgs,
 } from "../components/vault/vault-backup/args";
-export type {
-    BackupPodArgs,
-    BackupResourceAmounts,
-    BackupResourcesArgs,
-    BackupTolerationArgs,
-} from "../components/vault/vault-backup/jobs/pod-args";
+export type * from "../components/vault/vault-backup/jobs/pod-args";
 export { VaultMonitoring } from "../components/vault/vault-monitoring/vault-monitoring";
 export type { VaultMonitoringArgs } from "../components/vault/vault-monitoring/args";
 export type { JwtAuthArgs } from "../components/vault/jwt-auth";

@@ -33,20 +33,10 @@ export type {
 } from "../components/vault/production-vault/args";
 export { VaultPki, type AppRoles } from "../components/vault/vault-pki/vault-pki";
 export type { AppRoleAccess } from "../components/vault/vault-pki/auth/app-role";
-export type {
-    BackupWorkloadArgs,
-    CertManagerWorkloadArgs,
-    PkiWorkloadsArgs,
-} from "../components/vault/vault-pki/auth/workload-args";
+export type * from "../components/vault/vault-pki/auth/workload-args";
 export type { PkiWorkloadRole, PkiWorkloadRoles } from "../components/vault/vault-pki/auth/workload-roles";
 export type { SnapshotAccess } from "../components/vault/vault-pki/auth/snapshot-role";
-export type {
-    AppRoleArgs,
-    DrillRoleArgs,
-    SignedIssuerArgs,
-    SnapshotRoleArgs,
-    VaultPkiArgs,
-} from "../components/vault/vault-pki/args";
+export type * from "../components/vault/vault-pki/args";
 export { VaultAccess } from "../components/vault/vault-access/vault-access";
 export type { WorkloadRoleAccess, WorkloadsAccess } from "../components/vault/vault-access/workloads";
 export type {
@@ -60,13 +50,7 @@ export type {
 export { OfflineAuthority, type AuthorityStage } from "../components/pki/offline-authority/offline-authority";
 export type { AuthorityCertificate } from "../components/pki/offline-authority/valid-certificates";
 export type { AuthorityFiles, AuthorityTls } from "../components/pki/offline-authority/files";
-export type {
-    IntermediateArgs,
-    OfflineAuthorityArgs,
-    RevocationArgs,
-    ServerArgs,
-    SignedArgs,
-} from "../components/pki/offline-authority/args";
+export type * from "../components/pki/offline-authority/args";
 export type { PublishedList } from "../provider/pki/trust-record";
 export {
     VaultInitialization,
