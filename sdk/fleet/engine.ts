@@ -91,7 +91,9 @@ export async function runAccount(
         const warnings = findWarnings(notes).map((warning) => maskSecrets(warning, account.secrets));
         return warnings.length === 0 ? {} : { warnings };
     };
-    const cancellation = createCancellation(options);
+    const timeout = AbortSignal.timeout(options.limit);
+    // Each attempt needs its own signal, as the Automation API leaks listeners.
+    const signal = AbortSignal.any([timeout, ...(options.interrupt ? [options.interrupt] : [])]);
     const inlineProgram = settings.program && (await wrapInlineProgram(settings.program));
     let folder: string | undefined;
     try {
@@ -137,7 +139,7 @@ export async function runAccount(
             if (operation === "up" && readMark(event)?.needsRefresh !== undefined) runOptions.refresh = true;
             options.onProgress?.(resourcesDone);
         };
-        const { signal } = cancellation;
+
         const runOptions = {
             color: "never" as const,
             refresh: false,
@@ -178,19 +180,19 @@ export async function runAccount(
             },
         };
     } catch (error) {
-        const cancelReason = cancellation.getReason();
+        const cancelReason =
+            signal.reason === timeout.reason
+                ? `The run did not finish within ${Math.round(options.limit / 1_000)} s, and was interrupted.`
+                : "The run was interrupted.";
         const messages = collectFailureReasons(errors, error).map((reason) =>
             maskSecrets(reason, account.secrets),
         );
-        const reasons = cancelReason === undefined ? messages : [cancelReason, ...messages];
+        const reasons = signal.aborted ? [cancelReason, ...messages] : messages;
         // A refusal is never retried, even if it quotes a transient error.
         const outcome =
-            cancelReason === undefined && refusals.length === 0 && isTransient(errors, error)
-                ? "transient"
-                : "refused";
+            !signal.aborted && refusals.length === 0 && isTransient(errors, error) ? "transient" : "refused";
         return { how: outcome, result: { changes, reasons, ...collectWarnings() } };
     } finally {
-        cancellation.clear();
         if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
         if (inlineProgram !== undefined) setTimeout(inlineProgram.close, CLOSE_DELAY_MS).unref();
     }
@@ -228,30 +230,4 @@ async function openStack(
     stack.outputs = () => Promise.resolve({});
     stack.info = () => Promise.resolve(undefined);
     return stack;
-}
-
-/** Returns a signal for interrupt or timeout. Each attempt needs its own, as the Automation API leaks listeners. */
-function createCancellation({ interrupt, limit }: RunAccountOptions) {
-    const controller = new AbortController();
-    let reason: string | undefined;
-    const cancelWith = (message: string) => (): void => {
-        reason ??= message;
-        controller.abort();
-    };
-    const onInterrupt = cancelWith("The run was interrupted.");
-    if (interrupt?.aborted === true) onInterrupt();
-    interrupt?.addEventListener("abort", onInterrupt);
-    const timer = setTimeout(
-        cancelWith(`The run did not finish within ${Math.round(limit / 1_000)} s, and was interrupted.`),
-        limit,
-    );
-    return {
-        signal: controller.signal,
-        /** Returns why the attempt was cancelled, or undefined if it was not. */
-        getReason: () => reason,
-        clear: () => {
-            clearTimeout(timer);
-            interrupt?.removeEventListener("abort", onInterrupt);
-        },
-    };
 }

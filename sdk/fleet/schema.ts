@@ -129,7 +129,8 @@ function integerSchema(minimum: number) {
         });
 }
 
-const urlSchema = z.string().refine((text) => !hasPassword(text), {
+// Backends and repositories may also be written in non-URL forms, which cannot contain a password.
+const urlSchema = z.string().refine((text) => !URL.parse(text)?.password, {
     error: "It contains a password. Remove it, and pass it in `environment` as a reference to a secret.",
 });
 
@@ -173,7 +174,7 @@ const accountSchema = z.strictObject({
     ...settingsShape,
 });
 
-/** The schema of a fleet description. Keep it in sync with the public type `FleetDescription`. */
+/** The schema of a fleet description. */
 const fleetDescriptionSchema = z
     .strictObject({
         source: z.strictObject({
@@ -297,15 +298,6 @@ function expandValue(value: ParsedValue, account: string, folder: string): Fleet
             },
         }),
     };
-}
-
-function hasPassword(text: string): boolean {
-    try {
-        return new URL(text).password !== "";
-    } catch {
-        // Backends and repositories may also be written in non-URL forms, which cannot contain a password.
-        return false;
-    }
 }
 
 function invalidFleetError(name: string, issues: readonly z.core.$ZodIssue[]): PortcullisError {

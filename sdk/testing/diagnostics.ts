@@ -30,11 +30,7 @@ export async function recordDiagnostics<T>(work: () => Promise<T>): Promise<[T, 
         return [await recording.run(diagnostics, work), diagnostics];
     } finally {
         activeRecordings -= 1;
-        if (activeRecordings === 0) {
-            for (const restore of restorers) restore();
-            // An enabled storage slows down every promise of the process.
-            recording.disable();
-        }
+        if (activeRecordings === 0) for (const restore of restorers) restore();
     }
 }
 
