@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { awaitAll } from "../../../workloads/ssh/lambda/concurrency";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { ignoreIf, PortcullisError } from "../../../provider/shared/errors";
 import type { FailureOptions } from "./failures";
 import { FileDamaged, FileFailed, type OpenFile, type CopySide } from "./side";
 import { CHUNK_BYTES, transferBytes, type TransferOptions } from "./transfer";
@@ -164,9 +164,7 @@ async function createDraft(
     folders: readonly string[],
 ): Promise<{ readonly path: string; readonly file: OpenFile } | undefined> {
     for (const path of folders.map((folder) => randomDraftPath(to, folder))) {
-        const file = await to.create(path, 0o600).catch((error: unknown) => {
-            if (!(error instanceof FileFailed)) throw error;
-        });
+        const file = await to.create(path, 0o600).catch(ignoreIf((error) => error instanceof FileFailed));
         if (file !== undefined) return { path, file };
     }
     return undefined;

@@ -1,7 +1,7 @@
 /** Implements the file operations of `portcullis ssh copy` on a remote machine (a worker), over SFTP. */
 import { setMaxListeners } from "node:events";
 import { posix } from "node:path";
-import type { OpenMode, SFTPWrapper, Stats } from "ssh2";
+import type { OpenMode, SFTPWrapper } from "ssh2";
 import { raceWithAbort } from "../../../provider/shared/abortable";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
@@ -23,10 +23,11 @@ type Callback<Value> = (error: Error | null | undefined, value: Value) => void;
 /**
  * Runs an ssh2 call. On failure, it throws "<path> cannot be <action>", so `action` is a participle, such as "read".
  */
-type SftpCall = <Value = void>(
+type SftpCall = <Args extends unknown[], Value = void>(
     path: string,
     action: string,
-    start: (done: Callback<Value>) => void,
+    method: (...args: [...Args, Callback<Value>]) => void,
+    ...args: Args
 ) => Promise<Value>;
 
 export interface RemoteFiles extends CopySide {
@@ -38,17 +39,12 @@ export async function openRemoteFiles(session: Session): Promise<RemoteFiles> {
     const sftp = await session.sftp();
     const closed = watchClose(sftp, session.endSignal);
     const call = createSftpCall(closed);
-    const realpath = (path: string) =>
-        call<string>(path, "read", (done) => {
-            sftp.realpath(toSftpPath(path), done);
-        });
+    const realpath = (path: string) => call(path, "read", sftp.realpath.bind(sftp), toSftpPath(path));
     return {
         closed,
         stat: async (path) => {
             try {
-                const { mode, size } = await call<Stats>(path, "read", (done) => {
-                    sftp.stat(toSftpPath(path), done);
-                });
+                const { mode, size } = await call(path, "read", sftp.stat.bind(sftp), toSftpPath(path));
                 return toFileInfo(mode, size);
             } catch (error) {
                 if (error instanceof FileFailed && error.why === NO_SUCH_FILE) return undefined;
@@ -56,37 +52,25 @@ export async function openRemoteFiles(session: Session): Promise<RemoteFiles> {
             }
         },
         list: async (folder) => {
-            const entries = await call<readonly { filename: string }[]>(folder, "listed", (done) => {
-                sftp.readdir(toSftpPath(folder), done);
-            });
+            const entries = await call(folder, "listed", sftp.readdir.bind(sftp), toSftpPath(folder));
             return entries.map(({ filename }) => filename).filter((name) => name !== "." && name !== "..");
         },
         makeFolder: (path, mode) =>
-            call(path, "created", (done) => {
+            call(path, "created", (done: Callback<void>) => {
                 sftp.mkdir(toSftpPath(path), { mode }, done);
             }),
         // Sets a new folder's final mode. As with scp, the worker's umask does not apply.
-        finishFolder: (path, mode) =>
-            call(path, "changed", (done) => {
-                sftp.chmod(toSftpPath(path), mode, done);
-            }),
+        finishFolder: (path, mode) => call(path, "changed", sftp.chmod.bind(sftp), toSftpPath(path), mode),
         open: (path) => openFile(sftp, call, { path, action: "read", flags: "r" }),
         openInPlace: (path) => openFile(sftp, call, { path, action: "written", flags: WRITE_ONLY }),
         create: (path, mode) => openFile(sftp, call, { path, action: "created", flags: "wx", mode }),
         replace: (from, to) =>
-            call(to, "created", (done) => {
-                sftp.ext_openssh_rename(toSftpPath(from), toSftpPath(to), done);
-            }),
+            call(to, "created", sftp.ext_openssh_rename.bind(sftp), toSftpPath(from), toSftpPath(to)),
         moveContent: async (from, to) => moveByShell(session, await realpath(from), await realpath(to)),
-        remove: (path) =>
-            call(path, "removed", (done) => {
-                sftp.unlink(toSftpPath(path), done);
-            }),
+        remove: (path) => call(path, "removed", sftp.unlink.bind(sftp), toSftpPath(path)),
         resolve: realpath,
         followLink: async (path) => {
-            const reading = call<string>(path, "read", (done) => {
-                sftp.readlink(toSftpPath(path), done);
-            });
+            const reading = call(path, "read", sftp.readlink.bind(sftp), toSftpPath(path));
             const target = await reading.catch(() => undefined);
             return target === undefined || target.startsWith("/")
                 ? target
@@ -118,10 +102,15 @@ function watchClose(sftp: SFTPWrapper, sessionEnded: AbortSignal): AbortSignal {
 
 /** Promisifies ssh2 calls. A call rejects once the channel has closed, because ssh2 would never call back. */
 function createSftpCall(closed: AbortSignal): SftpCall {
-    return async <Value>(path: string, action: string, start: (done: Callback<Value>) => void) => {
+    return async <Args extends unknown[], Value>(
+        path: string,
+        action: string,
+        method: (...args: [...Args, Callback<Value>]) => void,
+        ...args: Args
+    ) => {
         closed.throwIfAborted();
         const response = new Promise<Value>((resolve, reject) => {
-            start((error, value) => {
+            method(...args, (error: Error | null | undefined, value: Value) => {
                 if (error instanceof Error) reject(new FileFailed(path, action, describeCause(error)));
                 else resolve(value);
             });
@@ -139,36 +128,19 @@ async function openFile(
     call: SftpCall,
     { path, action, flags, mode }: { path: string; action: string; flags: OpenMode | number; mode?: number },
 ): Promise<OpenFile> {
-    const handle = await call<Buffer>(path, action, (done) => {
+    const handle = await call(path, action, (done: Callback<Buffer>) => {
         sftp.open(toSftpPath(path), flags, mode === undefined ? {} : { mode }, done);
     });
-    const { size } = await call<Stats>(path, action, (done) => {
-        sftp.fstat(handle, done);
-    });
+    const { size } = await call(path, action, sftp.fstat.bind(sftp), handle);
     return {
         size,
         read: (buffer, position) =>
-            call<number>(path, "read", (done) => {
-                sftp.read(handle, buffer, 0, buffer.length, position, done);
-            }),
+            call(path, "read", sftp.read.bind(sftp), handle, buffer, 0, buffer.length, position),
         write: (buffer, position) =>
-            call(path, "written", (done) => {
-                sftp.write(handle, buffer, 0, buffer.length, position, (error) => {
-                    done(error);
-                });
-            }),
-        truncate: (length) =>
-            call(path, "written", (done) => {
-                sftp.fsetstat(handle, { size: length }, done);
-            }),
-        sync: () =>
-            call(path, "written", (done) => {
-                sftp.ext_openssh_fsync(handle, done);
-            }),
-        close: () =>
-            call(path, "closed", (done) => {
-                sftp.close(handle, done);
-            }),
+            call(path, "written", sftp.write.bind(sftp), handle, buffer, 0, buffer.length, position),
+        truncate: (length) => call(path, "written", sftp.fsetstat.bind(sftp), handle, { size: length }),
+        sync: () => call(path, "written", sftp.ext_openssh_fsync.bind(sftp), handle),
+        close: () => call(path, "closed", sftp.close.bind(sftp), handle),
     };
 }
 

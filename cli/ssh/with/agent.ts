@@ -1,4 +1,5 @@
 /** Implements a minimal SSH agent, which lists keys or certificates and signs, but never reveals a private key. */
+import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { utils, type ParsedKey } from "ssh2";
 import { encodeStrings, encodeUint32, WireReader } from "../../../provider/ssh/wire";
@@ -49,10 +50,7 @@ export async function startAgent(
     const server = createServer((socket) => {
         serve(socket.on("error", () => undefined)).catch(() => socket.destroy());
     });
-    await new Promise<void>((resolve, reject) => {
-        server.once("error", reject);
-        server.listen(path, resolve);
-    });
+    await once(server.listen(path), "listening");
     return server;
 }
 

@@ -3,10 +3,11 @@
  * and ssh config. The command can then log in to the workers (the machines that accept the managed key).
  */
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { constants as osConstants } from "node:os";
 import { delimiter, join } from "node:path";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { invalidInput, PortcullisError } from "../../../provider/shared/errors";
 import { readValidityMs } from "../../../workloads/ssh/certificates/certificate";
 import { errorCode } from "../../../provider/shared/error-code";
 import { findProgram, resolveProgram } from "../../../provider/shared/files/find-program";
@@ -169,23 +170,25 @@ function writeFile(folder: string, name: string, text: string, mode = 0o600): st
 }
 
 /** Runs the command on this terminal. Returns its exit code, or 128 plus the signal number, as shells do. */
-function runCommand([command = "", ...args]: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
+async function runCommand(
+    [command = "", ...args]: readonly string[],
+    env: NodeJS.ProcessEnv,
+): Promise<number> {
     const child = spawn(resolveProgram(command, env.PATH), args, { stdio: "inherit", env });
     const forwardSignal = (signal: NodeJS.Signals): boolean => child.kill(signal);
     // The terminal sends SIGINT to the child too, so it is not forwarded.
     const ignoreSignal = (): void => undefined;
     process.on("SIGINT", ignoreSignal).on("SIGTERM", forwardSignal).on("SIGHUP", forwardSignal);
-    return new Promise<number>((resolve, reject) => {
-        child.once("error", (error) => {
-            const problem = `The program ${command} cannot be run (${errorCode(error)}).`;
-            const remedy =
-                "Check that it is executable and on PATH, and that it is the first word after `--`.";
-            reject(new PortcullisError({ code: "InvalidInput", problem, remedy }));
-        });
-        child.once("close", (code, signal) => {
-            resolve(code ?? 128 + (signal === null ? 0 : osConstants.signals[signal]));
-        });
-    }).finally(() => {
+    try {
+        await once(child, "close");
+        return (
+            child.exitCode ?? 128 + (child.signalCode === null ? 0 : osConstants.signals[child.signalCode])
+        );
+    } catch (error) {
+        const problem = `The program ${command} cannot be run (${errorCode(error)}).`;
+        const remedy = "Check that it is executable and on PATH, and that it is the first word after `--`.";
+        throw invalidInput(undefined, problem, remedy);
+    } finally {
         process.off("SIGINT", ignoreSignal).off("SIGTERM", forwardSignal).off("SIGHUP", forwardSignal);
-    });
+    }
 }

@@ -26,38 +26,32 @@ export function handleTrustEvent(
     settings: TrustSettings,
     event: unknown,
 ): Promise<unknown> {
-    return retryWhileDenied(functionRun, () => dispatchEvent(functionRun, settings, event));
-}
-
-async function dispatchEvent(
-    functionRun: FunctionRun,
-    settings: TrustSettings,
-    event: unknown,
-): Promise<unknown> {
-    // CAs are installed by the code that rotates SSH keys, which treats each CA as a key.
-    const rotationSettings = toRotationSettings(settings);
-    if (reconcileEventSchema.safeParse(event).success) {
-        const context = await loadCurrentContext(functionRun, rotationSettings);
-        await refreshWorkers(context);
-        await pruneRecords(context);
-        logWorkerMetrics(context);
-        return undefined;
-    }
-    const changes = parseInstanceEvents(event);
-    if (changes !== undefined) return handleInstanceChanges(functionRun, rotationSettings, changes);
-    // Pulumi sends a "release" event on create, update and delete. `tf.action` says which.
-    const pulumiEvent = releaseEventSchema.safeParse(event);
-    if (pulumiEvent.success) {
-        if (pulumiEvent.data.tf.action === "delete")
-            return removeManagedKeys(functionRun, rotationSettings, pulumiEvent.data);
-        const context = await loadCurrentContext(functionRun, rotationSettings);
-        await rollOutAuthorities(context, settings);
-        return findUnusedTag(context);
-    }
-    throw new PortcullisError({
-        code: "InvalidInput",
-        problem: "Unknown event. Nothing was changed.",
-        remedy: 'Send {"action":"reconcile"} to bring the workers up to date.',
+    return retryWhileDenied(functionRun, async () => {
+        // CAs are installed by the code that rotates SSH keys, which treats each CA as a key.
+        const rotationSettings = toRotationSettings(settings);
+        if (reconcileEventSchema.safeParse(event).success) {
+            const context = await loadCurrentContext(functionRun, rotationSettings);
+            await refreshWorkers(context);
+            await pruneRecords(context);
+            logWorkerMetrics(context);
+            return undefined;
+        }
+        const changes = parseInstanceEvents(event);
+        if (changes !== undefined) return handleInstanceChanges(functionRun, rotationSettings, changes);
+        // Pulumi sends a "release" event on create, update and delete. `tf.action` says which.
+        const pulumiEvent = releaseEventSchema.safeParse(event);
+        if (pulumiEvent.success) {
+            if (pulumiEvent.data.tf.action === "delete")
+                return removeManagedKeys(functionRun, rotationSettings, pulumiEvent.data);
+            const context = await loadCurrentContext(functionRun, rotationSettings);
+            await rollOutAuthorities(context, settings);
+            return findUnusedTag(context);
+        }
+        throw new PortcullisError({
+            code: "InvalidInput",
+            problem: "Unknown event. Nothing was changed.",
+            remedy: 'Send {"action":"reconcile"} to bring the workers up to date.',
+        });
     });
 }
 

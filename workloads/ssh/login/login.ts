@@ -1,5 +1,5 @@
 /** Opens an SSH session on a managed machine (a worker), with strict host key checking and key-based login only. */
-import { setMaxListeners } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import { Client, utils, type ServerHostKeyAlgorithm } from "ssh2";
@@ -119,9 +119,7 @@ async function logIn(
     client.on("close", () => {
         endSession(hostUnreachableError(host, "closed the connection"));
     });
-    const ready = new Promise<void>((resolve) => {
-        client.once("ready", resolve);
-    });
+
     // One attempt for each certificate, or one for the plain key.
     const attemptKeys = [
         ...(certificates ?? [""]).map(() => privateKey),
@@ -148,7 +146,7 @@ async function logIn(
     if (certificates !== undefined)
         presentCertificates(client, [...certificates, ...(fallback?.certificates ?? [])]);
     const getServerFacts = watchServer(client);
-    await raceWithAbort(lifetime.signal, ready);
+    await raceWithAbort(lifetime.signal, once(client, "ready"));
     clearTimeout(loginTimer);
     const close = (): void => {
         client.end();

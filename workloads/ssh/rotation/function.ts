@@ -28,25 +28,19 @@ export function handleRotationEvent(
     settings: RotationSettings,
     event: unknown,
 ): Promise<unknown> {
-    return retryWhileDenied(functionRun, () => dispatchEvent(functionRun, settings, event));
-}
-
-async function dispatchEvent(
-    functionRun: FunctionRun,
-    settings: RotationSettings,
-    event: unknown,
-): Promise<unknown> {
-    const stepEvent = rotationEventSchema.safeParse(event);
-    if (stepEvent.success) return runRotationStep(functionRun, settings, stepEvent.data);
-    if (reconcileEventSchema.safeParse(event).success) return reconcile(functionRun, settings);
-    const changes = parseInstanceEvents(event);
-    if (changes !== undefined) return handleInstanceChanges(functionRun, settings, changes);
-    const releaseEvent = releaseEventSchema.safeParse(event);
-    if (releaseEvent.success) return handleReleaseEvent(functionRun, settings, releaseEvent.data);
-    // Do not quote the event, which may contain a token.
-    throw new PortcullisError({
-        code: "InvalidInput",
-        problem: "Unknown event. Nothing was changed.",
-        remedy: 'Rotate the secret with RotateSecret, or send {"action":"reconcile"} to bring the workers up to date.',
+    return retryWhileDenied(functionRun, async () => {
+        const stepEvent = rotationEventSchema.safeParse(event);
+        if (stepEvent.success) return runRotationStep(functionRun, settings, stepEvent.data);
+        if (reconcileEventSchema.safeParse(event).success) return reconcile(functionRun, settings);
+        const changes = parseInstanceEvents(event);
+        if (changes !== undefined) return handleInstanceChanges(functionRun, settings, changes);
+        const releaseEvent = releaseEventSchema.safeParse(event);
+        if (releaseEvent.success) return handleReleaseEvent(functionRun, settings, releaseEvent.data);
+        // Do not quote the event, which may contain a token.
+        throw new PortcullisError({
+            code: "InvalidInput",
+            problem: "Unknown event. Nothing was changed.",
+            remedy: 'Rotate the secret with RotateSecret, or send {"action":"reconcile"} to bring the workers up to date.',
+        });
     });
 }

@@ -13,6 +13,7 @@ import {
     type InstanceInformation,
     type InstanceInformationStringFilter,
 } from "@aws-sdk/client-ssm";
+import { ignoreIf } from "../../../../provider/shared/errors";
 import { splitIntoBatches } from "../../../../provider/shared/group-by";
 import { isTerminated, createInstanceLister } from "../../workers/instances";
 import type { RotationSettings } from "../settings";
@@ -111,12 +112,9 @@ export function createAwsFleet({ address }: Pick<RotationSettings, "address">): 
         },
         async getOutput(commandId, id) {
             const call = new GetCommandInvocationCommand({ CommandId: commandId, InstanceId: id });
-            try {
-                return (await ssm.send(call)).StandardOutputContent ?? "";
-            } catch (error) {
-                if (error instanceof InvalidInstanceId || error instanceof InvocationDoesNotExist) return "";
-                throw error;
-            }
+            const isGone = (error: unknown) =>
+                error instanceof InvalidInstanceId || error instanceof InvocationDoesNotExist;
+            return (await ssm.send(call).catch(ignoreIf(isGone)))?.StandardOutputContent ?? "";
         },
     };
 }

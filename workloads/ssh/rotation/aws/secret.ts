@@ -8,6 +8,7 @@ import {
     SecretsManagerClient,
     UpdateSecretVersionStageCommand,
 } from "@aws-sdk/client-secrets-manager";
+import { ignoreIf } from "../../../../provider/shared/errors";
 import type { SecretStore } from "../dependencies";
 import { buildAwsClientOptions } from "../../lambda/client-options";
 
@@ -24,14 +25,10 @@ export function createSecretStore(arn: string): SecretStore {
             };
         },
         async read(versionId) {
-            try {
-                // Read by version ID, because reads by label may be stale just after a label has moved.
-                const command = new GetSecretValueCommand({ ...secret, VersionId: versionId });
-                return (await client.send(command)).SecretString;
-            } catch (error) {
-                if (error instanceof ResourceNotFoundException) return undefined;
-                throw error;
-            }
+            // Read by version ID, because reads by label may be stale just after a label has moved.
+            const command = new GetSecretValueCommand({ ...secret, VersionId: versionId });
+            const isMissing = (error: unknown) => error instanceof ResourceNotFoundException;
+            return (await client.send(command).catch(ignoreIf(isMissing)))?.SecretString;
         },
         async write(versionId, value, rotationToken) {
             const command = new PutSecretValueCommand({
@@ -41,13 +38,8 @@ export function createSecretStore(arn: string): SecretStore {
                 VersionStages: ["AWSPENDING"],
                 ...(rotationToken !== undefined && { RotationToken: rotationToken }),
             });
-            try {
-                await client.send(command);
-                return true;
-            } catch (error) {
-                if (error instanceof ResourceExistsException) return false;
-                throw error;
-            }
+            const exists = (error: unknown) => error instanceof ResourceExistsException;
+            return (await client.send(command).catch(ignoreIf(exists))) !== undefined;
         },
         async makeCurrent(versionId, fromVersionId) {
             await client.send(
