@@ -6,6 +6,7 @@
  * prevent this process from exiting, whereas a child can be killed.
  */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { tryParseJson } from "../../provider/shared/json";
@@ -99,40 +100,34 @@ function mayHaveKeyring(): boolean {
     return Boolean(address) || (folder !== undefined && existsSync(join(folder, "bus")));
 }
 
-function callKeyring(call: KeyringCall, account: string, input = ""): Promise<unknown> {
-    return new Promise((resolve, reject) => {
-        if (!mayHaveKeyring()) throw new KeyringUnavailable("this session has no keyring", true);
-        const library = require.resolve("@napi-rs/keyring");
-        const child = spawn(process.execPath, ["-e", CHILD_SCRIPT, library, call, SERVICE_NAME, account], {
-            stdio: ["pipe", "pipe", "ignore"],
-            windowsHide: true,
-        });
-        const timeoutMs = getKeyringTimeoutMs(process.platform, process.env);
-        const kill = (): void => void child.kill("SIGKILL");
-        process.once("exit", kill);
-        let timer: NodeJS.Timeout | undefined;
-        let output = "";
-        child.stdout.setEncoding("utf8").on("data", (text: string) => {
-            output += text;
-            timer ??= setTimeout(kill, timeoutMs);
-        });
-        // The child may exit before it has read its input.
-        child.stdin.on("error", () => undefined);
-        child.stdin.end(input);
-        child.once("error", () => {
-            reject(new KeyringUnavailable("the process that reads the keyring could not be started", false));
-        });
-        child.once("close", () => {
-            clearTimeout(timer);
-            process.off("exit", kill);
-            // The child prints JSON of this shape, unless it is killed first.
-            const reply = tryParseJson(output) as
-                | { readonly value?: unknown; readonly error?: string }
-                | undefined;
-            if (reply !== undefined && reply.error === undefined) resolve(reply.value);
-            else reject(keyringError(reply?.error, timeoutMs));
-        });
+async function callKeyring(call: KeyringCall, account: string, input = ""): Promise<unknown> {
+    if (!mayHaveKeyring()) throw new KeyringUnavailable("this session has no keyring", true);
+    const library = require.resolve("@napi-rs/keyring");
+    const child = spawn(process.execPath, ["-e", CHILD_SCRIPT, library, call, SERVICE_NAME, account], {
+        stdio: ["pipe", "pipe", "ignore"],
+        windowsHide: true,
     });
+    const timeoutMs = getKeyringTimeoutMs(process.platform, process.env);
+    const kill = (): void => void child.kill("SIGKILL");
+    process.once("exit", kill);
+    let timer: NodeJS.Timeout | undefined;
+    let output = "";
+    child.stdout.setEncoding("utf8").on("data", (text: string) => {
+        output += text;
+        timer ??= setTimeout(kill, timeoutMs);
+    });
+    // The child may exit before it has read its input.
+    child.stdin.on("error", () => undefined);
+    child.stdin.end(input);
+    await once(child, "close").catch(() => {
+        throw new KeyringUnavailable("the process that reads the keyring could not be started", false);
+    });
+    clearTimeout(timer);
+    process.off("exit", kill);
+    // The child prints JSON of this shape, unless it is killed first.
+    const reply = tryParseJson(output) as { readonly value?: unknown; readonly error?: string } | undefined;
+    if (reply !== undefined && reply.error === undefined) return reply.value;
+    throw keyringError(reply?.error, timeoutMs);
 }
 
 /** @param error the library's message, or undefined if the child gave no reply, as when the timeout killed it */

@@ -52,7 +52,7 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
     const { rules, getAuthority } = toAccountAccess(snapshot.rules, snapshot.cas, pems);
     const { accesses: accessByIdentity, verdicts } = evaluateAccess(rules, identities, at);
     const lossesByRuleId = findLossesByRule(accessByIdentity);
-    const keys = snapshot.keys && explainKeys(snapshot.keys, snapshot.callingKey, at);
+
     const unknownCas = snapshot.cas.filter(
         ({ CaId }) =>
             getAuthority(CaId).certificatePem === undefined && findRulesNamingCa(rules, CaId).length > 0,
@@ -100,8 +100,10 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
             rules: findRulesNamingCa(rules, ca.CaId),
             without: findLosses(accessByIdentity, (rule) => withoutAuthority([rule], ca.CaId)[0], at),
         })),
-        keys: keys ?? null,
-        policy: snapshot.policy ? explainPolicy(snapshot.policy, rules, keys, accessByIdentity, at) : null,
+        keys: snapshot.keys ? explainKeys(snapshot.keys, snapshot.callingKey, at) : null,
+        policy: snapshot.policy
+            ? explainPolicy(snapshot.policy, rules, snapshot.keys ?? [], accessByIdentity, at)
+            : null,
         notes: [...snapshot.notes, ...describeMissingInput(query, unknownCas)],
     };
 }

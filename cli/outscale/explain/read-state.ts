@@ -1,5 +1,6 @@
 /** Extracts an OUTSCALE account's rules, CAs, keys and protected identities from an exported Pulumi state. */
 import { z } from "zod";
+import { filterByToken } from "../../../provider/engine/state/stored-resources";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
 import { PortcullisError } from "../../../provider/shared/errors";
@@ -42,9 +43,10 @@ export function readState(state: ExportedState, file: string): StateAccess {
             problem: `${file} contains no resource of an OUTSCALE account.`,
             remedy: "Export the stack that declares the account's access rules.",
         });
-    const authorities = resources
-        .filter(hasType(ca.token))
-        .map((resource) => ({ name: resource.name, ...parseOutputs(authoritySchema, resource) }));
+    const authorities = filterByToken(resources, ca.token).map((resource) => ({
+        name: resource.name,
+        ...parseOutputs(authoritySchema, resource),
+    }));
     const cas = authorities.map(({ caId, fingerprint, description }) => ({
         CaId: caId,
         CaFingerprint: fingerprint,
@@ -84,11 +86,6 @@ export function isOutscaleResource({ type }: ExportedResource): boolean {
     return toEngineTypes("outscale:").some((prefix) => type.startsWith(prefix));
 }
 
-const hasType =
-    (token: string) =>
-    ({ type }: ExportedResource): boolean =>
-        toEngineTypes(token).includes(type);
-
 function describeEncrypted(subject: string): string {
     return `${subject} is encrypted in this state and was not read. ${SHOW_SECRETS_REMEDY}`;
 }
@@ -118,7 +115,7 @@ const retiredSchema = z.object({
 /** Returns the rules that the program manages, and the preexisting rules that it found and did not delete. */
 function extractRules(resources: readonly ExportedResource[]): readonly ApiRule[] {
     const parseAll = <T extends z.ZodType>(token: string, schema: T): z.output<T>[] =>
-        resources.filter(hasType(token)).map((resource) => parseOutputs(schema, resource));
+        filterByToken(resources, token).map((resource) => parseOutputs(schema, resource));
     const managedRules = parseAll(apiAccessRule.token, ruleSchema);
     const retiredRules = parseAll(retiredApiAccessRule.token, retiredSchema).flatMap(
         ({ restores: deletedRules, record: targetRule }) =>

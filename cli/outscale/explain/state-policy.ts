@@ -1,8 +1,8 @@
 /** Extracts an OUTSCALE account's API access policy from an exported Pulumi state. */
 import { z } from "zod";
 import { parseValidItems } from "../../../provider/engine/declarations";
-import { toEngineTypes } from "../../../provider/engine/engine-names";
 import type { ExportedResource } from "../../../provider/engine/state/exported-state";
+import { filterByToken } from "../../../provider/engine/state/stored-resources";
 import type { ApiAccessPolicy } from "../../../provider/outscale/api/objects";
 import { apiAccessPolicy } from "../../../provider/outscale/policy/api-access-policy";
 import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
@@ -19,15 +19,12 @@ const policySchema = z.object({
  * policy may be looser.
  */
 export function extractPolicy(resources: readonly ExportedResource[]): ApiAccessPolicy | undefined {
-    const policies = parseValidItems(policySchema, listOutputs(resources, apiAccessPolicy.token));
+    const stored = filterByToken(resources, apiAccessPolicy.token).map(({ outputs }) => outputs);
+    const policies = parseValidItems(policySchema, stored);
     const declared = policies.find(({ onlyRelax }) => !onlyRelax);
     if (declared === undefined) return undefined;
     return {
         MaxAccessKeyExpirationSeconds: toMaxExpirationSeconds(declared.maxAccessKeyExpiration),
         RequireTrustedEnv: declared.requireTrustedEnv,
     };
-}
-
-function listOutputs(resources: readonly ExportedResource[], token: string): readonly object[] {
-    return resources.filter(({ type }) => toEngineTypes(token).includes(type)).map(({ outputs }) => outputs);
 }

@@ -1,4 +1,5 @@
 /** Reports what prevents enabling an OUTSCALE trusted session, and who would lose access by enabling it. */
+import type { OwnedKey } from "../../../provider/outscale/access-key/account-keys";
 import type { AccessRule } from "../../../provider/outscale/lockout/access-decision";
 import type { ApiAccessPolicy } from "../../../provider/outscale/api/objects";
 import {
@@ -8,7 +9,7 @@ import {
     describeBlockingRule,
 } from "../../../provider/outscale/policy/trusted-session";
 import { findLosses, type IdentityAccess } from "./losses";
-import type { KeyReport, PolicyReport } from "./report";
+import type { PolicyReport } from "./report";
 
 /**
  * A trusted session (`RequireTrustedEnv`) has three requirements: the account sets a maximum lifetime for access keys,
@@ -18,7 +19,7 @@ import type { KeyReport, PolicyReport } from "./report";
 export function explainPolicy(
     { MaxAccessKeyExpirationSeconds: maxKeySeconds, RequireTrustedEnv }: ApiAccessPolicy,
     rules: readonly AccessRule[],
-    keys: readonly KeyReport[] | undefined,
+    keys: readonly OwnedKey[],
     accesses: readonly IdentityAccess[],
     at: Date,
 ): PolicyReport {
@@ -29,13 +30,9 @@ export function explainPolicy(
         blockers: [
             ...(maxKeySeconds > 0 ? [] : [noMaximumMessage]),
             ...findBlockingRules(rules).map(describeBlockingRule),
-            ...findBlockingKeys((keys ?? []).map(toOwnedKey), maxKeySeconds, at).map(describeBlockingKey),
+            ...findBlockingKeys(keys, maxKeySeconds, at).map(describeBlockingKey),
         ],
         // Simulate deleting every rule that names no CA, since a trusted session does not allow those rules.
         losses: findLosses(accesses, (rule) => (rule.authorities.length > 0 ? rule : undefined), at),
     };
-}
-
-function toOwnedKey({ id, user, expiresAt }: KeyReport) {
-    return { accessKeyId: id, userName: user ?? undefined, expirationDate: expiresAt ?? undefined };
 }

@@ -4,7 +4,7 @@
  */
 import { createHash, type KeyObject } from "node:crypto";
 import { exportSpki } from "../../../provider/pki/x509/key-encoding";
-import { invalidInput, PortcullisError } from "../../../provider/shared/errors";
+import { invalidInput, type PortcullisError, tryOrUndefined } from "../../../provider/shared/errors";
 import { BACKDATE_MS } from "../../../provider/pki/x509/certificates";
 import { isMalformedDerError } from "../../../provider/pki/x509/der";
 import {
@@ -183,7 +183,7 @@ function resolveConstraints(options: CsrSigningOptions, request: RequestedCertif
     const requested =
         permittedDnsDomains === undefined
             ? readRequestedConstraints(request)
-            : readConstraintsIfSupported(request);
+            : (tryOrUndefined(() => readRequestedConstraints(request)) ?? NO_CONSTRAINTS);
     const domains = permittedDnsDomains ?? requested.permittedDnsDomains;
     if (domains === undefined && permittedIpRanges !== undefined) {
         throw invalidInput(
@@ -194,16 +194,6 @@ function resolveConstraints(options: CsrSigningOptions, request: RequestedCertif
     }
     const ranges = permittedIpRanges ?? requested.permittedIpRanges;
     return { permittedDnsDomains: domains, permittedIpRanges: ranges };
-}
-
-/** Returns the CSR's constraints, or none if they are malformed or unsupported. */
-function readConstraintsIfSupported(request: RequestedCertificate): Constraints {
-    try {
-        return readRequestedConstraints(request);
-    } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return NO_CONSTRAINTS;
-    }
 }
 
 function readRequestedConstraints({ extensions }: RequestedCertificate): Constraints {

@@ -18,10 +18,7 @@ export async function readListFile(path: string): Promise<string | undefined> {
             "Give a path.",
         );
     if (existsSync(path)) return readText(path, "--out", LIMITS.pem);
-    const isBrokenLink = await lstat(path).then(
-        () => true,
-        () => false,
-    );
+    const isBrokenLink = (await lstat(path).catch(() => undefined)) !== undefined;
     if (!isBrokenLink && existsSync(dirname(path))) return undefined;
     const problem = isBrokenLink
         ? `${path} links to a file that does not exist.`

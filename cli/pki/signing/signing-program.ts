@@ -1,5 +1,6 @@
 /** Runs an external signing program, which may prompt on the terminal for a PIN or a touch of the token. */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import { toShortLine } from "../../../provider/shared/text/one-line";
@@ -46,10 +47,7 @@ export function runSigningProgram(
             messages.push(message);
             onMessage?.(message);
         });
-        const exited = new Promise<number | null>((resolve, reject) => {
-            child.once("error", reject).once("close", resolve);
-        });
-        const [output, exitCode] = await Promise.all([buffer(child.stdout), exited]);
-        return { succeeded: exitCode === 0, output, messages };
+        const [output] = await Promise.all([buffer(child.stdout), once(child, "close")]);
+        return { succeeded: child.exitCode === 0, output, messages };
     });
 }

@@ -2,7 +2,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { closeSync, constants, openSync, readSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { Writable } from "node:stream";
 import { ReadStream, WriteStream } from "node:tty";
 import { isInForeground } from "./process-groups";
 import { lockTerminal } from "./terminal-lock";
@@ -56,13 +55,9 @@ async function readAnswer(question: string, isHidden: boolean): Promise<string |
     const output = openOutput();
     discardPendingInput(input);
     output.write(question);
-    const nullOutput = new Writable({
-        write: (_chunk, _encoding, done) => {
-            done();
-        },
-    });
-    // In raw mode readline does the echoing, so discarding its output hides the answer.
-    const readline = createInterface({ input, output: isHidden ? nullOutput : output, terminal: true });
+
+    // In raw mode readline does the echoing, so without an output the answer is hidden.
+    const readline = createInterface({ input, output: isHidden ? undefined : output, terminal: true });
     const releaseRawMode = holdRawMode();
     const { answer, isInterrupted } = await new Promise<{ answer?: string; isInterrupted?: true }>(
         (resolve) => {

@@ -16,7 +16,7 @@ export function killedError(): Error {
 
 /** Warns beforehand, because Kubernetes may kill all processes of the container at once. */
 export function findMemoryWarning(size: number): string | undefined {
-    // Without a limit, this is 0, undefined or huge, depending on Node's version.
+    // Without a limit, this is 0 or huge.
     const limit = process.constrainedMemory();
     if (!limit || limit >= size * COPIES + BASE_MIB * 2 ** 20) return undefined;
     return `The drill may be killed for lack of memory (OOMKilled): it has ${formatSize(limit)} for a snapshot of ${formatSize(size)}. ${REMEDY}`;

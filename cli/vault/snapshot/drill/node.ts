@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { adviseOnFile, errorCode } from "../../../../provider/shared/error-code";
+import { closeAfter, pollUntil } from "../../../../provider/vault/client/calls";
 import { createVaultClient, type VaultTarget } from "../../../../provider/vault/client/client";
 import { VaultUnreachable } from "../../../../provider/vault/client/errors";
 import { readSealStatus } from "../../../../provider/vault/client/node-status";
@@ -171,22 +172,13 @@ async function launchServer(
     };
 }
 
-const POLL_INTERVAL_MS = 200;
-
 /** Waits until the server responds with its own TLS certificate, which rules out another process on the same port. */
 async function waitUntilResponding({ target, log, exited }: RunningNode, timeoutMs: number): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    while (Date.now() < deadline && !exited.aborted) {
+    const isResponding = async (): Promise<boolean> => {
         const server = createVaultClient(target, undefined, { retryWindowMs: 0, timeoutMs: 5_000 });
-        try {
-            await readSealStatus(server);
-            return;
-        } catch {
-            await sleep(POLL_INTERVAL_MS);
-        } finally {
-            server.close();
-        }
-    }
+        return (await closeAfter(server, readSealStatus).catch(() => undefined)) !== undefined;
+    };
+    if ((await pollUntil(async () => exited.aborted || isResponding(), timeoutMs)) && !exited.aborted) return;
     if (exited.aborted) {
         // The server has exited. Let the caller see `failed` reject first: that error has the exit status.
         await sleep(5_000);

@@ -1,5 +1,6 @@
 /** If this process is killed, a watchdog process stops the server of a test restore and deletes its folder. */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 
 export interface Watchdog {
     /** Sends the server's process id to the watchdog. */
@@ -30,11 +31,7 @@ export function startWatchdog(folder: string): Watchdog {
         detached: true,
         stdio: ["pipe", "ignore", "ignore"],
     });
-    const exited = new Promise<void>((resolve) => {
-        child.on("error", resolve).on("exit", () => {
-            resolve();
-        });
-    });
+    const exited = once(child, "exit").catch(() => undefined);
     // Ignore a broken pipe: the test restore can continue without its watchdog.
     child.stdin.on("error", () => undefined);
     return {

@@ -1,5 +1,6 @@
 /** Makes the changes of a rebuild on AWS. Each call may be repeated. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { ignoreIf } from "../../../../provider/shared/errors";
 import { JOIN_TAG } from "../../../../provider/vault/nodes/deployed-settings";
 import { explainLaunchFailure } from "../../../../provider/vault/nodes/launch-failure";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
@@ -36,17 +37,17 @@ export async function openGroup(aws: AwsApi, name: string): Promise<Group> {
                 TagSpecifications: [{ ResourceType: "snapshot", Tags }],
             });
             // The next look at the group shows whether the instance still needs a snapshot.
-            await ignoreRefusal(call, /^IncorrectState$|^IncorrectInstanceState$|PerVolumeRateExceeded$/);
+            await call.catch(
+                ignoreRefusal(/^IncorrectState$|^IncorrectInstanceState$|PerVolumeRateExceeded$/),
+            );
         },
         async resize(count) {
             await aws.call("autoscaling", "CancelInstanceRefresh", group);
             // "Vault's quorum" in docs/emergency/lost.md suspends some processes.
             await aws.call("autoscaling", "ResumeProcesses", group);
             const sizes = { ...group, MinSize: count, DesiredCapacity: count };
-            await ignoreRefusal(
-                aws.call("autoscaling", "UpdateAutoScalingGroup", sizes),
-                /^ScalingActivityInProgress$/,
-            );
+            const call = aws.call("autoscaling", "UpdateAutoScalingGroup", sizes);
+            await call.catch(ignoreRefusal(/^ScalingActivityInProgress$/));
         },
         async terminate(nodes) {
             await aws.call("ec2", "TerminateInstances", { InstanceIds: [...nodes] });
@@ -79,8 +80,6 @@ async function writeProgress(aws: AwsApi, name: string, progress: Progress | und
     );
 }
 
-async function ignoreRefusal(call: Promise<unknown>, codes: RegExp): Promise<void> {
-    await call.catch((error: unknown) => {
-        if (!(error instanceof AwsRefusal && codes.test(error.awsCode))) throw error;
-    });
+function ignoreRefusal(codes: RegExp): (error: unknown) => undefined {
+    return ignoreIf((error) => error instanceof AwsRefusal && codes.test(error.awsCode));
 }

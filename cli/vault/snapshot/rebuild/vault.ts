@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
-import { PortcullisError } from "../../../../provider/shared/errors";
+import { ignoreIf, PortcullisError } from "../../../../provider/shared/errors";
 import { isPermanentFailure } from "../../../../provider/shared/https/failure";
 import { closeAfter } from "../../../../provider/vault/client/calls";
 import {
@@ -78,10 +78,9 @@ async function askNode(server: VaultServer): Promise<Answer> {
         const inactive = { kind: "inactive", recoveryShares: seal.n } as const;
         if (seal.sealed) return inactive;
         // This call waits for a restore that is under way, so the time is never one from before that restore.
-        const leader = await readLeader(server).catch((error: unknown) => {
-            if (error instanceof VaultRefusal && [500, 503].includes(error.status)) return undefined;
-            throw error;
-        });
+        const leader = await readLeader(server).catch(
+            ignoreIf((error) => error instanceof VaultRefusal && [500, 503].includes(error.status)),
+        );
         if (leader?.is_self !== true || !seal.cluster_id || !URL.canParse(leader.leader_address))
             return inactive;
         return {

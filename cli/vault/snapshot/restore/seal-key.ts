@@ -1,4 +1,5 @@
 /** Checks that the target of a restore is sealed with the same AWS KMS key as the snapshot. */
+import { ignoreIf } from "../../../../provider/shared/errors";
 import { downloadAndVerify } from "../../../../provider/vault/snapshot/checked-download";
 import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import type { ActiveNode } from "../../../../provider/vault/snapshot/active-node";
@@ -23,7 +24,9 @@ export async function checkSealKey(
     snapshotKey: string | undefined,
 ): Promise<boolean> {
     if (!isKmsKey(snapshotKey)) return true;
-    const serverKey = await readServerKey(node, token);
+    // A fresh snapshot shows the server's key, if the token may take one.
+    const isDenied = (error: unknown) => error instanceof VaultRefusal && error.status === 403;
+    const serverKey = (await downloadAndVerify(node, token).catch(ignoreIf(isDenied)))?.sealKey;
     if (serverKey !== undefined) requireSameKey(serverKey, snapshotKey);
     return serverKey !== undefined;
 }
@@ -38,14 +41,4 @@ export function requireSameKey(serverKey: string, snapshotKey: string): void {
         `The server's seal key (${serverKey}) is not the snapshot's (${snapshotKey}). Nothing was changed.`,
         "Configure the server with the snapshot's seal key. With its current key, the restored server would work only until the snapshot's key is deleted.",
     );
-}
-
-/** Reads the server's seal key from a fresh snapshot. Returns undefined if the token may not take one. */
-async function readServerKey(node: ActiveNode, token: string): Promise<string | undefined> {
-    try {
-        return (await downloadAndVerify(node, token)).sealKey;
-    } catch (error) {
-        if (error instanceof VaultRefusal && error.status === 403) return undefined;
-        throw error;
-    }
 }

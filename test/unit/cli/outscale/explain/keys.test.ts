@@ -49,7 +49,7 @@ describe("a trusted session", () => {
         explainPolicy(
             { MaxAccessKeyExpirationSeconds: seconds, RequireTrustedEnv: false },
             [{ id: "aar-1", authorities: [{ id: "ca-1" }], cns: [], ipRanges: [] }],
-            keys && explainKeys(keys, undefined, NOW),
+            keys ?? [],
             [],
             NOW,
         ).blockers;
