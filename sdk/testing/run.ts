@@ -21,8 +21,7 @@ export class Run {
     readonly #undeclared: Set<StoredResource>;
     /** The deployed resources that were replaced, and must still be deleted. */
     readonly #replaced = new Set<StoredResource>();
-    readonly #failure: Promise<never>;
-    #reject: (error: unknown) => void = () => undefined;
+    readonly #failure = Promise.withResolvers<never>();
     #hasFailed = false;
     #requests = 0;
 
@@ -32,16 +31,16 @@ export class Run {
         private readonly onFailure: (error: unknown) => void = () => undefined,
     ) {
         this.#undeclared = new Set(before.resources);
-        this.#failure = new Promise((_resolve, reject) => (this.#reject = reject));
+
         // Avoid an unhandled rejection: `finish` reports the failure.
-        this.#failure.catch(() => undefined);
+        this.#failure.promise.catch(() => undefined);
     }
 
     /** Fails the run. The returned promise never settles. */
     fail(error: unknown): Promise<never> {
         if (!this.#hasFailed) this.onFailure(error);
         this.#hasFailed = true;
-        this.#reject(error);
+        this.#failure.reject(error);
         return new Promise(() => undefined);
     }
 
@@ -92,7 +91,7 @@ export class Run {
 
     /** Waits for the program, and lists its steps and the deletions that would follow. Rejects with the first failure. */
     async listSteps(program?: Promise<unknown>): Promise<readonly Step[]> {
-        await Promise.race([this.#failure, this.#waitUntilIdle(program)]);
+        await Promise.race([this.#failure.promise, this.#waitUntilIdle(program)]);
         const deletions = [...this.#undeclared]
             .reverse()
             .map((old): Step => ({ operation: "delete", resource: old, old, replaces: [] }));

@@ -40,19 +40,16 @@ export interface Agent {
 /** Signs the waiting tokens that pass all checks. Prints file errors; throws if a prompt has no terminal. */
 export async function signWaitingTokens(agent: Agent): Promise<void> {
     const postedTokens = await reportErrors(agent, () => agent.exchange.tokens());
-    const waitingByManifest = new Map<string, PostedToken[]>();
+    const waiting: PostedToken[] = [];
     for (const posted of postedTokens ?? []) {
         const signature = agent.signed.get(posted.id);
-        if (signature === undefined) {
-            const group = waitingByManifest.get(posted.manifest) ?? [];
-            group.push(posted);
-            waitingByManifest.set(posted.manifest, group);
-        } else if (!hasExpired(posted, agent.flags)) {
+        if (signature === undefined) waiting.push(posted);
+        else if (!hasExpired(posted, agent.flags)) {
             // Post the signature again, in case it was removed or the first write failed.
             await reportErrors(agent, () => agent.exchange.postSignature(posted.token, signature));
         }
     }
-    for (const [manifestDigest, tokens] of waitingByManifest) {
+    for (const [manifestDigest, tokens] of Map.groupBy(waiting, ({ manifest }) => manifest)) {
         if (!agent.declined.has(manifestDigest)) await processManifest(agent, manifestDigest, tokens);
     }
 }

@@ -209,18 +209,13 @@ function buildVerdictRows(
 ): readonly (readonly [verdict: string, text: string])[] {
     return (["admitted", "undetermined", "refused"] as const).flatMap((verdict) => {
         const matching = verdicts.filter((entry) => entry.verdict === verdict);
-        const namesByReason = new Map<string, string[]>();
-        for (const { identity, reason } of matching) {
-            const group = namesByReason.get(reason);
-            if (group === undefined) namesByReason.set(reason, [identity]);
-            else group.push(identity);
-            if (namesByReason.size > maxReasons)
-                return [[verdict, `${matching.length} identities, for different reasons`]];
-        }
-        return [...namesByReason].map(([reason, identityNames]): [string, string] => [
-            verdict,
-            `${joinNamesTruncated(identityNames, maxNames)}: ${reason}`,
-        ]);
+        const byReason = Map.groupBy(matching, ({ reason }) => reason);
+        if (byReason.size > maxReasons)
+            return [[verdict, `${matching.length} identities, for different reasons`]];
+        return [...byReason].map(([reason, group]): [string, string] => {
+            const names = group.map(({ identity }) => identity);
+            return [verdict, `${joinNamesTruncated(names, maxNames)}: ${reason}`];
+        });
     });
 }
 
