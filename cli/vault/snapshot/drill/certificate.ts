@@ -2,6 +2,7 @@
 import { createSign, generateKeyPairSync, randomBytes } from "node:crypto";
 import { TAG } from "../../../../provider/pki/x509/der";
 import * as der from "../../../../provider/pki/x509/der-writer";
+import { encodePem } from "../../../../provider/pki/x509/pem";
 
 export interface NodeCertificate {
     readonly certificatePem: string;
@@ -41,7 +42,9 @@ export function createNodeCertificate(now: Date): NodeCertificate {
         der.element(TAG.integer, serial),
         algorithm,
         issuerAndSubject,
-        der.sequence(utcTime(now.getTime() - BACKDATE_MS), utcTime(now.getTime() + VALIDITY_MS)),
+        der.sequence(
+            ...[-BACKDATE_MS, VALIDITY_MS].map((offset) => der.time(new Date(now.getTime() + offset))),
+        ),
         issuerAndSubject,
         publicKey.export({ type: "spki", format: "der" }),
         der.explicit(3, extensions),
@@ -50,17 +53,11 @@ export function createNodeCertificate(now: Date): NodeCertificate {
     const signatureBits = der.element(TAG.bitString, Buffer.of(0), signature);
     const certificate = der.sequence(tbsCertificate, algorithm, signatureBits);
     return {
-        certificatePem: `-----BEGIN CERTIFICATE-----\n${certificate.toString("base64").replace(/.{1,64}/g, "$&\n")}-----END CERTIFICATE-----\n`,
+        certificatePem: encodePem("CERTIFICATE", certificate),
         privateKeyPem: privateKey.export({ type: "pkcs8", format: "pem" }),
     };
 }
 
 function extension(id: string, value: Buffer): Buffer {
     return der.sequence(der.oid(id), der.octetString(value));
-}
-
-/** Encodes a time as an ASN.1 UTCTime, which is valid through 2049. */
-function utcTime(ms: number): Buffer {
-    const text = new Date(ms).toISOString().slice(2, 19).replace(/[-:T]/g, "");
-    return der.element(TAG.utcTime, Buffer.from(`${text}Z`));
 }
