@@ -36,7 +36,7 @@ export const jwtAuthFields = {
         'Must not be empty: the token would be valid for the API server. Use an audience such as "vault".',
     ).default("vault"),
     discoveryUrl: textField(
-        (text) => URL.canParse(text) && new URL(text).protocol === "https:",
+        (text) => URL.parse(text)?.protocol === "https:",
         "Give the https:// URL of the cluster's token issuer, or leave it out.",
     ),
 };

@@ -55,10 +55,7 @@ export interface HsmSession {
         options: { readonly approval?: string | undefined; readonly password?: string | undefined },
     ) => Promise<void>;
     /** Registers the logged-in user's public key (PEM). `sign` signs a digest with the matching private key. */
-    readonly registerKey: (
-        publicKey: string,
-        sign: (digest: Buffer) => Promise<Buffer>,
-    ) => Promise<{ readonly username: string }>;
+    readonly registerKey: (publicKey: string, sign: (digest: Buffer) => Promise<Buffer>) => Promise<void>;
     /** Logs out and stops the CLI. Safe to call more than once. */
     readonly close: () => Promise<void>;
 }

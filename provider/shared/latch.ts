@@ -5,17 +5,16 @@ const MAX_WAIT_MS = 1_000;
 
 export class Latch {
     public isSet = false;
-    #resolve?: () => void;
-    readonly #whenSet = new Promise<void>((resolve) => (this.#resolve = resolve));
+    readonly #whenSet = Promise.withResolvers<undefined>();
 
     public set(): void {
         this.isSet = true;
-        this.#resolve?.();
+        this.#whenSet.resolve(undefined);
     }
 
     /** Returns whether the flag is set within a second. */
     public async wait(sleep: (ms: number) => Promise<void>): Promise<boolean> {
-        if (!this.isSet) await Promise.race([this.#whenSet, sleep(MAX_WAIT_MS)]);
+        if (!this.isSet) await Promise.race([this.#whenSet.promise, sleep(MAX_WAIT_MS)]);
         return this.isSet;
     }
 }

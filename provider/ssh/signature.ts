@@ -1,5 +1,5 @@
 /** Verifies signatures made by `ssh-keygen -Y sign` (OpenSSH's PROTOCOL.sshsig), which ssh2 cannot. */
-import { createHash, verify, type KeyObject } from "node:crypto";
+import { hash, verify, type KeyObject } from "node:crypto";
 import { parseSshKeyBlob, type SshKey } from "./key-object";
 import { encodeStrings, WireReader } from "./wire";
 
@@ -40,7 +40,7 @@ export function verifySshSignature(
         const key = parseSshKeyBlob(blob);
         if (!reader.isAtEnd || key === undefined || actualNamespace !== namespace) return undefined;
         if (hashAlgorithm !== "sha256" && hashAlgorithm !== "sha512") return undefined;
-        const digest = createHash(hashAlgorithm).update(message).digest();
+        const digest = hash(hashAlgorithm, message, "buffer");
         const signedData = Buffer.concat([MAGIC, encodeStrings(namespace, reserved, hashAlgorithm, digest)]);
         return isValidSignature(key, signedData, signature) ? { ...key, blob } : undefined;
     } catch {
@@ -60,7 +60,12 @@ function isValidSignature({ type, key, application }: SshKey, data: Buffer, sign
         const counter = reader.raw(4);
         const isTouched = ((flags[0] ?? 0) & USER_PRESENT_FLAG) === USER_PRESENT_FLAG;
         if (algorithm !== type || !isTouched || !reader.isAtEnd) return false;
-        const signedData = Buffer.concat([sha256(Buffer.from(application)), flags, counter, sha256(data)]);
+        const signedData = Buffer.concat([
+            hash("sha256", application, "buffer"),
+            flags,
+            counter,
+            hash("sha256", data, "buffer"),
+        ]);
         return type.startsWith("sk-ssh-ed25519")
             ? verify(null, signedData, key, rawSignature)
             : isValidEcdsaSignature(key, signedData, rawSignature);
@@ -95,8 +100,4 @@ function isValidEcdsaSignature(key: KeyObject, message: Buffer, encoded: Buffer)
 function padWithZeros(number: Buffer, size: number): Buffer {
     if (number.length > size) throw new RangeError("a number too large for its curve");
     return Buffer.concat([Buffer.alloc(size - number.length), number]);
-}
-
-function sha256(data: Buffer): Buffer {
-    return createHash("sha256").update(data).digest();
 }

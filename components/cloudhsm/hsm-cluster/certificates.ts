@@ -1,6 +1,6 @@
 /** Validates the externally signed certificates that initialise a CloudHSM cluster, before they are uploaded. */
 import type { KeyObject } from "node:crypto";
-import { invalidInput, PortcullisError } from "../../../provider/shared/errors";
+import { invalidInput, tryOrUndefined } from "../../../provider/shared/errors";
 import { parseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readRequestPublicKey } from "../../../provider/pki/x509/request";
 import type { CheckFailure } from "../../../provider/engine/resource";
@@ -104,19 +104,9 @@ function listExpiryWarnings(certificates: readonly ParsedCertificate[], now: Dat
 
 /** Returns undefined if the CSR cannot be parsed: an unknown format from AWS does not make the certificate wrong. */
 function readRequestKey(pem: string): KeyObject | undefined {
-    try {
-        return readRequestPublicKey(pem);
-    } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return undefined;
-    }
+    return tryOrUndefined(() => readRequestPublicKey(pem));
 }
 
 function isSamePem(a: string, b: string): boolean {
-    try {
-        return readSingleCertificate(a) === readSingleCertificate(b);
-    } catch (error) {
-        if (!(error instanceof PortcullisError)) throw error;
-        return false;
-    }
+    return tryOrUndefined(() => readSingleCertificate(a) === readSingleCertificate(b)) ?? false;
 }

@@ -2,7 +2,7 @@
 import { buildSignPath } from "../../../workloads/ssh/certificates/vault-signer";
 import { allowFindingWorkers, allowTrackingWorkers } from "../function-policies";
 import {
-    accountPrincipal,
+    allowAccount,
     keyAdminStatement,
     policyDocument,
     type ArnScope,
@@ -17,19 +17,9 @@ import {
 export function buildAuthorityKeyPolicy(scope: ArnScope, signerRoleArns: readonly string[]): PolicyDocument {
     return policyDocument([
         keyAdminStatement(scope),
+        allowAccount("ReadThePublicKey", scope, ["kms:GetPublicKey"]),
         {
-            Sid: "ReadThePublicKey",
-            Effect: "Allow",
-            Principal: accountPrincipal(scope),
-            Action: ["kms:GetPublicKey"],
-            Resource: ["*"],
-        },
-        {
-            Sid: "SignByTheFunctionsAlone",
-            Effect: "Allow",
-            Principal: accountPrincipal(scope),
-            Action: ["kms:Sign"],
-            Resource: ["*"],
+            ...allowAccount("SignByTheFunctionsAlone", scope, ["kms:Sign"]),
             Condition: { ArnEquals: { "aws:PrincipalArn": signerRoleArns } },
         },
     ]);

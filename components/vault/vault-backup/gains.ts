@@ -15,7 +15,7 @@ const RIGHTS = {
 };
 
 const readOrigin: ReadValue = (url) => ({
-    value: URL.canParse(String(url)) ? new URL(String(url)).origin : "AWS",
+    value: URL.parse(String(url))?.origin ?? "AWS",
 });
 const readIsHttp: ReadValue = (url) => readFlag(String(url).startsWith("http:"));
 const readEgress: ReadValue = (peers = ["0.0.0.0/0", "::/0"]) => readList()(peers);

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { realpath } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { basename, dirname, join, win32 } from "node:path";
+import { listAncestors } from "../../engine/installation/copies";
 import { currentMachine, findProgram, resolveProgram, type Machine } from "../../shared/files/find-program";
 import { fileNotWrittenError } from "../../shared/files/errors";
 import { locatePage } from "../../shared/manual";
@@ -123,9 +124,4 @@ export async function findStablePath(path: string, links: readonly string[]): Pr
         if ((await realpath(link).catch(() => undefined)) === realPath) return link;
     }
     return path;
-}
-
-function listAncestors(folder: string): readonly string[] {
-    const parent = dirname(folder);
-    return parent === folder ? [folder] : [folder, ...listAncestors(parent)];
 }

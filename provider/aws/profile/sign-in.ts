@@ -22,9 +22,8 @@ const httpsUrlSchema = commandWordSchema.refine(isHttpsUrl, {
 });
 
 function isHttpsUrl(text: string): boolean {
-    if (!URL.canParse(text)) return false;
-    const { protocol, username, password, hash } = new URL(text);
-    return protocol === "https:" && `${username}${password}${hash}` === "";
+    const url = URL.parse(text);
+    return url?.protocol === "https:" && `${url.username}${url.password}${url.hash}` === "";
 }
 
 const PORT_ERROR = { error: "Use a whole number from 1 to 65535." };

@@ -85,12 +85,6 @@ export function parseQuorumValues(data: unknown): QuorumValues | undefined {
     return quorumValuesSchema.safeParse(data).data;
 }
 
-const userSchema = z.object({ username: printableSchema });
-
-export function parseUsername(data: unknown): z.output<typeof userSchema> | undefined {
-    return userSchema.safeParse(data).data;
-}
-
 const timeoutsSchema = z.object({ generated: integerSchema });
 
 /** Returns how long the HSMs accept a quorum token after it is generated, in milliseconds. */

@@ -8,7 +8,7 @@ import { DEFAULT_CLI_PATH } from "../names";
 import type { AnonymousSession, HsmLogin, HsmSession } from "../session";
 import { findContradictions, DEFAULT_TOKEN_LIFETIME_MS } from "../token/token-check";
 import { readTokenFile, withRegistrationSignatures } from "../token/token-file";
-import { parseQuorumValues, parseSerials, parseTokenLifetime, parseUsername, parseUsers } from "./responses";
+import { parseQuorumValues, parseSerials, parseTokenLifetime, parseUsers } from "./responses";
 import { CliProcess } from "./cli-process";
 import { unknownResponseError, missingPasswordError } from "./errors";
 
@@ -123,7 +123,7 @@ async function registerKey(
     username: string,
     publicKey: string,
     sign: (digest: Buffer) => Promise<Buffer>,
-): Promise<{ readonly username: string }> {
+): Promise<void> {
     const purpose = "register a key for approvals";
     const tokenFileText = await generateToken(cli, "registration");
     const registration = readTokenFile(tokenFileText);
@@ -136,13 +136,13 @@ async function registerKey(
         if (violations.length > 0) throw unknownResponseError(purpose);
         signatures.push(await sign(unsigned));
     }
-    return await cli.withTempFile((tokenFile) =>
+    await cli.withTempFile((tokenFile) =>
         cli.withTempFile(async (keyFile) => {
             await writeFile(tokenFile, withRegistrationSignatures(tokenFileText, signatures));
             await writeFile(keyFile, publicKey);
             const files = ["--public-key", keyFile, "--signed-token", tokenFile];
             const words = ["user", "change-quorum", "token-sign", "register", ...files];
-            return parseUsername(await cli.runCommand(purpose, words)) ?? { username };
+            await cli.runCommand(purpose, words);
         }),
     );
 }

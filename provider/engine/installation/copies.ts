@@ -89,6 +89,7 @@ function readManifest(folder: string): z.output<typeof manifestSchema> {
     }
 }
 
-function listAncestors(folder: string): readonly string[] {
+/** Returns the folder, and each folder above it. */
+export function listAncestors(folder: string): readonly string[] {
     return dirname(folder) === folder ? [folder] : [folder, ...listAncestors(dirname(folder))];
 }

@@ -6,7 +6,7 @@ import { connectToS3, toStoreError, type S3Connection, type S3Location } from ".
 import type { ObjectStore, StoredObject, Upload } from "./store";
 import { StoreFailed, TextTooLong } from "./store-failed";
 import { withUnsignedPayload } from "./unsigned-payload";
-import { LIMITS } from "../input/limits";
+import { LIMITS, readAtMost } from "../input/limits";
 
 export type { S3Location } from "./connection";
 
@@ -195,16 +195,8 @@ class MultipartUpload implements Upload {
 
 /** Reads a body as text, up to a limit that protects the process's memory. */
 async function readLimitedText(body: Readable): Promise<string> {
-    const chunks: Buffer[] = [];
-    let size = 0;
-    for await (const chunk of body) {
-        chunks.push(chunk as Buffer);
-        if ((size += (chunk as Buffer).length) > LIMITS.settings.bytes) {
-            body.destroy();
-            throw new TextTooLong(`it has more than ${LIMITS.settings.bytes} bytes`);
-        }
-    }
-    return Buffer.concat(chunks).toString("utf8");
+    const tooLong = () => new TextTooLong(`it has more than ${LIMITS.settings.bytes} bytes`);
+    return (await readAtMost(body, LIMITS.settings, tooLong)).toString("utf8");
 }
 
 /** Naming an algorithm would override the user's WHEN_REQUIRED. */

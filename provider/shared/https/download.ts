@@ -58,7 +58,6 @@ export async function download(
 }
 
 function resolveRedirect(location: string | undefined, base: URL): URL | undefined {
-    if (location === undefined || !URL.canParse(location, base.href)) return undefined;
-    const url = new URL(location, base);
-    return url.protocol === "https:" || url.protocol === "http:" ? url : undefined;
+    const url = location === undefined ? null : URL.parse(location, base.href);
+    return url?.protocol === "https:" || url?.protocol === "http:" ? url : undefined;
 }

@@ -3,7 +3,7 @@ import type { Agent, ClientRequest, IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { toTransportFailure, TransportFailure } from "./failure";
 import { startRequest } from "./request";
-import { LIMITS } from "../input/limits";
+import { LIMITS, readAtMost } from "../input/limits";
 
 export interface HttpRequest {
     readonly url: string | URL;
@@ -75,15 +75,8 @@ function watchConnection(outgoing: ClientRequest): () => boolean {
 }
 
 /** @throws TransportFailure `tooLarge` */
-export async function readBody(incoming: Readable): Promise<Buffer> {
-    const chunks: Buffer[] = [];
-    let size = 0;
-    for await (const bytes of incoming as AsyncIterable<Buffer>) {
-        size += bytes.length;
-        if (size > LIMITS.response.bytes) throw new TransportFailure("tooLarge", true);
-        chunks.push(bytes);
-    }
-    return Buffer.concat(chunks);
+export function readBody(incoming: Readable): Promise<Buffer> {
+    return readAtMost(incoming, LIMITS.response, () => new TransportFailure("tooLarge", true));
 }
 
 async function readResponse(incoming: IncomingMessage): Promise<HttpResponse> {

@@ -5,7 +5,7 @@
 import { closeSync, fstatSync, openSync, readSync, type Stats } from "node:fs";
 import { open } from "node:fs/promises";
 import { decodeLeniently, decodeLines } from "./encoding";
-import { InputRefused, LIMITS, tooLargeError, type Limit } from "./limits";
+import { InputRefused, LIMITS, readAtMost, tooLargeError, type Limit } from "./limits";
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -58,19 +58,8 @@ function decode(bytes: Buffer, subject: string, limit: Limit): string {
     return limit.isLenient === true ? decodeLeniently(bytes) : decodeLines(bytes, subject);
 }
 
-export async function readStream(
-    stream: AsyncIterable<Buffer>,
-    subject: string,
-    limit: Limit,
-): Promise<Buffer> {
-    const chunks: Buffer[] = [];
-    let total = 0;
-    for await (const chunk of stream) {
-        total += chunk.length;
-        if (total > limit.bytes) throw tooLargeError(subject, limit);
-        chunks.push(chunk);
-    }
-    return Buffer.concat(chunks);
+export function readStream(stream: AsyncIterable<Buffer>, subject: string, limit: Limit): Promise<Buffer> {
+    return readAtMost(stream, limit, () => tooLargeError(subject, limit));
 }
 
 function checkStats(stats: Stats, subject: string, limit: Limit): void {

@@ -64,3 +64,19 @@ export function duplicateKeyError(subject: string, key: string | undefined, line
         "Keep only one of the two.",
     );
 }
+
+/** Reads a stream to its end. Past the limit, it destroys the stream and throws the error that `tooLarge` gives. */
+export async function readAtMost(
+    stream: AsyncIterable<Buffer>,
+    limit: Limit,
+    tooLarge: () => Error,
+): Promise<Buffer> {
+    const chunks: Buffer[] = [];
+    let size = 0;
+    for await (const chunk of stream) {
+        size += chunk.length;
+        if (size > limit.bytes) throw tooLarge();
+        chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
+}

@@ -144,8 +144,7 @@ export function createClientWithConnections(
             });
         } catch (error) {
             if (!(error instanceof TransportFailure)) throw error;
-            const { reason, mayHaveSent } = error;
-            return { kind: "noResponse", reason, mayHaveSent, failure: error };
+            return { kind: "noResponse", failure: error };
         }
     };
 

@@ -1,7 +1,7 @@
 /** Defines the errors of calls to a Vault server. No error contains a token, a recovery share or a request body. */
 import { PortcullisError, type ErrorParts } from "../../shared/errors";
 import { explainFailure, type ClientReason } from "../../shared/https/explain";
-import { TransportFailure, type TransportReason } from "../../shared/https/failure";
+import type { TransportFailure, TransportReason } from "../../shared/https/failure";
 import { locatePage } from "../../shared/manual";
 import { chooseWording, quoteArgument } from "../../shared/text/naming";
 
@@ -58,15 +58,12 @@ export class VaultUnreachable extends VaultCallError {
     constructor(details: {
         readonly call: string;
         readonly host: string;
-        readonly reason: TransportReason;
-        readonly mayHaveSent: boolean;
         /** The underlying failure, with details such as the proxy. */
-        readonly failure?: TransportFailure;
+        readonly failure: TransportFailure;
         /** Whether the server is verified against a configured CA certificate, rather than the system's. */
         readonly isPinned?: boolean;
     }) {
-        const { call, host, reason, mayHaveSent, isPinned = false } = details;
-        const failure = details.failure ?? new TransportFailure(reason, mayHaveSent);
+        const { call, host, failure, isPinned = false } = details;
         const { why, remedy } = explainFailure(failure, host, (clientReason) => ({
             why: describeReason(clientReason, host),
             remedy: REMEDY_BY_CODE[failure.systemCode ?? ""] ?? getUnreachableRemedy(clientReason),
@@ -74,8 +71,8 @@ export class VaultUnreachable extends VaultCallError {
         }));
         super({ code: "Unreachable", call, problem: `No answer to ${call}: ${why}.`, remedy });
         this.name = "VaultUnreachable";
-        this.reason = reason;
-        this.mayHaveSent = mayHaveSent;
+        this.reason = failure.reason;
+        this.mayHaveSent = failure.mayHaveSent;
     }
 }
 

@@ -2,18 +2,13 @@
  * Decides whether and when to retry a failed call to a Vault server. That depends on whether a change may have been
  * sent, which no retry library knows.
  */
-import { isPermanentFailure, type TransportFailure, type TransportReason } from "../../shared/https/failure";
+import { isPermanentFailure, type TransportFailure } from "../../shared/https/failure";
 import { reportsInvalidCertificate } from "./errors";
 
 /** A failed attempt of a call: an HTTP error status, or no complete response. */
 export type FailedAttempt =
     | { readonly kind: "httpError"; readonly status: number; readonly serverMessages: readonly string[] }
-    | {
-          readonly kind: "noResponse";
-          readonly reason: TransportReason;
-          readonly mayHaveSent: boolean;
-          readonly failure?: TransportFailure;
-      };
+    | { readonly kind: "noResponse"; readonly failure: TransportFailure };
 
 export interface RetryOptions {
     /** Whether the call must not be executed twice, like `sys/init`. It also gets a longer timeout. */
@@ -25,12 +20,12 @@ export interface RetryOptions {
 /** Redirect from a standby (307), replication states (412, 472, 473) and rate limit (429). 5xx is handled below. */
 const TRANSIENT_STATUSES: readonly number[] = [307, 412, 429, 472, 473];
 
-export function canRetry(failure: FailedAttempt, { atMostOnce, retryStatuses }: RetryOptions): boolean {
-    if (failure.kind === "noResponse") {
-        if (isPermanentFailure(failure.reason)) return false;
-        return !(atMostOnce && failure.mayHaveSent);
+export function canRetry(attempt: FailedAttempt, { atMostOnce, retryStatuses }: RetryOptions): boolean {
+    if (attempt.kind === "noResponse") {
+        if (isPermanentFailure(attempt.failure.reason)) return false;
+        return !(atMostOnce && attempt.failure.mayHaveSent);
     }
-    const { status, serverMessages } = failure;
+    const { status, serverMessages } = attempt;
     if (reportsInvalidCertificate(serverMessages)) return false;
     if (retryStatuses?.includes(status) === true) return true;
     // A 5xx does not reveal whether the server executed the call, so retry only calls that are safe to repeat.

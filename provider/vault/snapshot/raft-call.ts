@@ -52,8 +52,7 @@ export function startRaftCall(
                 ? new TransportFailure("timeout", mayHaveSent, undefined, { proxy })
                 : toTransportFailure(error, mayHaveSent, proxy);
             const isPinned = target.caCertificatePem !== undefined;
-            const { reason } = failure;
-            return new VaultUnreachable({ call, host: url.host, reason, mayHaveSent, failure, isPinned });
+            return new VaultUnreachable({ call, host: url.host, failure, isPinned });
         },
         readRefusalError: async (response) => {
             // If the body is cut off, report the status without the server's messages.

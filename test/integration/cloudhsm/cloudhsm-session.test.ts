@@ -132,10 +132,7 @@ describe("a session of the CloudHSM CLI", () => {
         await within(async (session) => {
             const wrong = session.registerKey(pem, () => Promise.resolve(Buffer.alloc(256, 1)));
             await assert.rejects(wrong, refusal("ServiceError", "InvalidQuorumSignature"));
-            const signed = session.registerKey(pem, (digest) =>
-                Promise.resolve(signDigest(privateKey, digest)),
-            );
-            assert.deepEqual(await signed, { username: "bob" });
+            await session.registerKey(pem, (digest) => Promise.resolve(signDigest(privateKey, digest)));
             const bob = { publicKey: pem, privateKey, keyFile: "" };
             const { alice } = approvers();
             const approval = signedFile(await session.generateToken("user"), { alice, bob });

@@ -91,7 +91,7 @@ export const drillSchema = schemaFor<DrillArgs>()
 
 /** A port other than 443, or credentials, would appear in `href`. */
 function isHttpsOn443(text: string): boolean {
-    const url = URL.canParse(text) ? new URL(text) : undefined;
+    const url = URL.parse(text);
     return url?.href.startsWith(`https://${url.hostname}/`) === true;
 }
 

@@ -1,6 +1,12 @@
 /** Defines the limits of VaultCluster's subnets, zone and ranges. Inbound ranges contain only private addresses. */
 import { z } from "zod";
-import { coversRange, isRange, parseRange, type AddressRange } from "../../../../provider/shared/ranges";
+import {
+    coversRange,
+    formatFirstAddress,
+    isRange,
+    parseRange,
+    type AddressRange,
+} from "../../../../provider/shared/ranges";
 import { checkedText, textField } from "../../../shared/arguments/fields";
 import { refuseIf } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
@@ -72,11 +78,7 @@ function findCidrProblem(cidr: string): string | undefined {
     if (range.family === 6 || cidr.includes(":")) {
         return `${range.last - range.first > 1n << 120n ? "This is every IPv6 address" : "This is an IPv6 network"}, but the load balancer and the nodes only have private IPv4 addresses. Give an IPv4 network.`;
     }
-    if (cidr.startsWith(`${formatIpv4(range.first)}/`)) return undefined;
+    if (cidr.startsWith(`${formatFirstAddress(range)}/`)) return undefined;
     // The corrected range would give a secret away: only the value itself is masked.
     return `"${cidr}" does not begin with the first address of its network. Set the host bits to zero, as in "10.0.0.0/16", or use /32 for a single address.`;
-}
-
-function formatIpv4(address: bigint): string {
-    return [24n, 16n, 8n, 0n].map((shift) => ((address >> shift) & 0xffn).toString()).join(".");
 }

@@ -102,8 +102,8 @@ export class ModelCluster {
                     const code =
                         verdict === "certificate has expired" ? "CERT_HAS_EXPIRED" : "CERT_UNTRUSTED";
                     const failure = new TransportFailure("untrustedServer", false, code);
-                    const details = { call, failure, host: SERVER_NAME, mayHaveSent: false, isPinned: true };
-                    return Promise.reject(new VaultUnreachable({ ...details, reason: "untrustedServer" }));
+                    const details = { call, failure, host: SERVER_NAME, isPinned: true };
+                    return Promise.reject(new VaultUnreachable(details));
                 }
                 const [status, body] = this.#answer(method, path, options, clientChain);
                 return status === 200 || options.acceptStatuses?.includes(status) === true

@@ -100,7 +100,7 @@ export class FakeCluster {
             },
             registerKey: () => {
                 this.changes.push("registerKey");
-                return Promise.resolve({ username: "admin1" });
+                return Promise.resolve();
             },
             close: () => Promise.resolve(),
         };

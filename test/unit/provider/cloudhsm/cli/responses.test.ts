@@ -1,12 +1,7 @@
 /** Answers of the CloudHSM CLI in the forms that AWS's pages show. */
 import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
-import {
-    parseResponse,
-    parseQuorumValues,
-    parseUsername,
-    parseUsers,
-} from "../../../../../provider/cloudhsm/cli/responses";
+import { parseResponse, parseQuorumValues, parseUsers } from "../../../../../provider/cloudhsm/cli/responses";
 
 /** As the command reference has it: some lines end without their comma. */
 const REFERENCE = `quorum token-sign list
@@ -129,6 +124,5 @@ describe("what an answer holds", () => {
             ...["ali?ce", "?[2Jalice", "al?ce", "x".repeat(64)],
         ]);
         expect(read?.[0]).toMatchObject({ role: "admin?", clusterCoverage: "full?[2J" });
-        expect(parseUsername({ username: "bob\u001b" })).toEqual({ username: "bob?" });
     });
 });

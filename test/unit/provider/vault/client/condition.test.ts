@@ -1,5 +1,6 @@
 /** What a node's answers say about the cluster, and what a user is told to do about it. */
 import { describe, expect, test } from "@jest/globals";
+import { TransportFailure } from "../../../../../provider/shared/https/failure";
 import {
     determineCondition,
     isClusterUnavailable,
@@ -95,7 +96,10 @@ test.each([
     [new VaultRefusal("POST auth/cert/login", 503, []), true],
     [new VaultRefusal("POST auth/cert/login", 400, ["invalid certificate"]), false],
     [new VaultRefusal("POST auth/cert/login", 403, []), false],
-    [new VaultUnreachable({ call: "POST x", host: "h", reason: "timeout", mayHaveSent: true }), true],
+    [
+        new VaultUnreachable({ call: "POST x", host: "h", failure: new TransportFailure("timeout", true) }),
+        true,
+    ],
     [new Error("bug"), false],
 ])("%s is a login that nobody carried out: %j", (error, unanswered) => {
     expect(isClusterUnavailable(error)).toBe(unanswered);

@@ -1,6 +1,7 @@
 /** Which failed calls are made again: never one that would do something else the second time. */
 import { expect, test } from "@jest/globals";
 import * as fc from "fast-check";
+import { TransportFailure } from "../../../../../provider/shared/https/failure";
 import { canRetry, getRetryDelayMs, type FailedAttempt } from "../../../../../provider/vault/client/retry";
 
 const answer = (status: number): FailedAttempt => ({ kind: "httpError", status, serverMessages: [] });
@@ -9,8 +10,7 @@ const silence = (
     mayHaveSent: boolean,
 ): FailedAttempt => ({
     kind: "noResponse",
-    reason,
-    mayHaveSent,
+    failure: new TransportFailure(reason, mayHaveSent),
 });
 
 test.each([

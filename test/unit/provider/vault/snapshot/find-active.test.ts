@@ -1,6 +1,6 @@
 /** The search for the active node: which address it tries beside the given one, and when it gives up. */
 import { describe, expect, test } from "@jest/globals";
-import type { TransportReason } from "../../../../../provider/shared/https/failure";
+import { TransportFailure, type TransportReason } from "../../../../../provider/shared/https/failure";
 import {
     VaultRefusal,
     VaultUnreachable,
@@ -60,7 +60,11 @@ describe("the active node's own address", () => {
 
 describe("the search", () => {
     const silence = (reason: TransportReason): Error =>
-        new VaultUnreachable({ call: "GET sys/leader", host: "node", reason, mayHaveSent: false });
+        new VaultUnreachable({
+            call: "GET sys/leader",
+            host: "node",
+            failure: new TransportFailure(reason, false),
+        });
     const after = (ms: number, state: SearchState): Error | undefined =>
         getSearchError(state, "https://balancer", ms, 30_000);
     const missed = (misses: number, sinceMs = 0): SearchState => ({
