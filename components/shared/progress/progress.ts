@@ -120,7 +120,7 @@ export class Progress {
             (isOutdated && isAheadOfRecord(children));
         if (!needsRefresh) return;
         const problem = `The last update of "${name}" did not finish, so the state may not show what it has written.`;
-        const remedy = `Run \`${formatRefreshCommand(this.stack)}\`.`;
+        const remedy = `Run \`${formatRefreshCommand(this.stack)}\`, without \`--exclude\`, and clear no pending create before that.`;
         announce({ needsRefresh: 1 });
         // A preview does not store its refresh, so it cannot tell whether the update will have one.
         if (pulumi.runtime.isDryRun()) {

@@ -22,7 +22,7 @@ const POLICY = "aws:iam/rolePolicy:RolePolicy";
 const ROLE = "aws:iam/role:Role";
 const START: ProgressEntry = { kind: "start", run: "last", pair: 1 };
 const END: ProgressEntry = { ...START, kind: "end" };
-const REFUSAL = /"it" did not finish[^]*`pulumi up --refresh --yes --stack prod`/;
+const REFUSAL = /"it" did not finish[^]*`pulumi up --refresh --yes --stack prod`.* clear no pending create/;
 const parent = `urn:pulumi:prod::shop::${OWNER}::it`;
 
 class Policy extends pulumi.CustomResource {}
