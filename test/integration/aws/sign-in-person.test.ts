@@ -75,8 +75,8 @@ describe("asking whoever signs in", () => {
 
         it("takes no answer from one that fails, and does not repeat what it printed", async () => {
             await assert.rejects(
-                askBy("echo half; exit 1"),
-                refusedAs("noTerminal", /^(?!.*half)No password was given/),
+                askBy("echo horse; exit 1"),
+                refusedAs("noTerminal", /^(?!.*horse)No password was given/),
             );
         });
 
