@@ -26,7 +26,7 @@ export function isNodeService(urn: string): boolean {
     return /:SecretVersion::\S+-service-version$/.test(urn);
 }
 
-/** Previews and deploys. Asserts that neither replaces or deletes any other resource, and that the next preview is empty. */
+/** Previews and deploys. Asserts that neither replaces or deletes any other resource, and that a second run changes nothing. */
 export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
     const [preview, update] = [await stack.preview({ diff: true }), await stack.up({ outputs: false })];
     for (const run of [preview, update]) {
@@ -37,6 +37,8 @@ export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
         assert.doesNotMatch(run.stdout, /Who gets in at .*\d (gain|lose)/);
     }
     await stack.preview({ expectNoChanges: true });
+    const second = await stack.up({ outputs: false });
+    assert.deepEqual(listChanges(second), [], second.stdout);
     return update;
 }
 

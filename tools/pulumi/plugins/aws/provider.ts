@@ -111,8 +111,8 @@ function readExisting(id: unknown, file: string | undefined): Properties | undef
 
 /** Answers one of IAM's functions from `file`. */
 export function lookUpExisting(token: string, inputs: unknown, file: string | undefined) {
-    const { name, arn } = asProperties(unwrapSecrets(inputs));
-    return token.startsWith("aws:iam/") ? readExisting(name ?? arn, file) : undefined;
+    const { name, roleName, arn } = asProperties(unwrapSecrets(inputs));
+    return token.startsWith("aws:iam/") ? readExisting(name ?? roleName ?? arn, file) : undefined;
 }
 
 /** Finds an object to import or read in `file`. */
