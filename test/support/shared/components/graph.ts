@@ -44,7 +44,9 @@ export async function captureGraph(program: () => void): Promise<Graph> {
                     output,
                     `⟦${name}.${output}⟧`,
                 ]);
-                return { id: `⟦${name}.id⟧`, state: { ...given, ...Object.fromEntries(outputs) } };
+                // AccountMfa reads this list of its clients, which the provider leaves empty.
+                const known = token === "pki:ClientCertificate" && hints !== undefined && { credentials: [] };
+                return { id: `⟦${name}.id⟧`, state: { ...given, ...Object.fromEntries(outputs), ...known } };
             },
             call: () => ({}),
         },
@@ -106,4 +108,9 @@ export function resolve(value: unknown, lookUp: (name: string, property: string)
     if (Array.isArray(value)) return value.map((item) => resolve(item, lookUp));
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, resolve(part, lookUp)]));
+}
+
+/** The references by which a resource is given the certificate and key of the ClientCertificate with this name. */
+export function referToCredentials(name: string) {
+    return [{ certificatePem: `⟦${name}.certificatePem⟧`, privateKeyPem: `⟦${name}.privateKeyPem⟧` }];
 }

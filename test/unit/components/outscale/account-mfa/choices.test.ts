@@ -3,7 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { AccountMfa } from "../../../../../components/outscale/account-mfa/account-mfa";
 import type { AccountMfaArgs } from "../../../../../components/outscale/account-mfa/args";
-import { captureGraph, type Graph } from "../../../../support/shared/components/graph";
+import { captureGraph, referToCredentials, type Graph } from "../../../../support/shared/components/graph";
 
 const graph = (args: AccountMfaArgs): Promise<Graph> => captureGraph(() => new AccountMfa("account", args));
 const names = (nodes: Graph): string[] => nodes.map(({ name }) => name).sort();
@@ -154,7 +154,9 @@ describe("clients", () => {
     test("one with a request keeps its key to itself, and is no operator", async () => {
         const nodes = await graph({ clients: { card: { csrPem: "CSR" }, ci: {} } });
         expect(inputsOf(nodes, "account-client-card")).toMatchObject({ commonName: "card", csrPem: "CSR" });
-        expect(inputsOf(nodes, "account-plan").clientCertificates).toBe("⟦account-client-ci.credentials⟧");
+        expect(inputsOf(nodes, "account-plan").clientCertificates).toEqual(
+            referToCredentials("account-client-ci"),
+        );
     });
 
     test("nobody is the operator where no key is here: the proof is the decision alone", async () => {
@@ -190,8 +192,12 @@ describe("the operator", () => {
     const clients = { alice: {}, bob: {} };
 
     test.each<[string, AccountMfaArgs["operator"], unknown]>([
-        ["is the first client in the alphabet by default", undefined, "⟦account-client-alice.credentials⟧"],
-        ["may be another", "bob", "⟦account-client-bob.credentials⟧"],
+        [
+            "is the first client in the alphabet by default",
+            undefined,
+            referToCredentials("account-client-alice"),
+        ],
+        ["may be another", "bob", referToCredentials("account-client-bob")],
         [
             "may have a certificate of its own",
             { certificatePem: "OWN", privateKeyPem: "KEY" },
@@ -243,7 +249,7 @@ describe("the operator", () => {
         ["the one that is asked for", { rules: { a: { cns: ["bob"] } }, operator: "alice" }, "alice"],
     ])("is %s", async (_title, args, name) => {
         const { clientCertificates } = inputsOf(await graph({ clients, ...args }), "account-plan");
-        expect(clientCertificates).toBe(`⟦account-client-${name}.credentials⟧`);
+        expect(clientCertificates).toEqual(referToCredentials(`account-client-${name}`));
     });
 });
 
@@ -258,7 +264,7 @@ describe("default rules", () => {
             ipRanges: ["0.0.0.0/0"],
             caIds: [],
             cns: [],
-            clientCertificates: "⟦account-client-a.credentials⟧",
+            clientCertificates: referToCredentials("account-client-a"),
         });
         expect(declared(nodes).slice(1)).toMatchObject([{ name: "default-rule" }, { name: "cockpit-rule" }]);
         expect((inputsOf(nodes, "account-plan").rules as readonly unknown[]).slice(1)).toMatchObject([

@@ -2,7 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { AccountMfa } from "../../../../../components/outscale/account-mfa/account-mfa";
 import type { AccountMfaArgs } from "../../../../../components/outscale/account-mfa/args";
-import { captureGraph, type Graph } from "../../../../support/shared/components/graph";
+import { captureGraph, referToCredentials, type Graph } from "../../../../support/shared/components/graph";
 
 const graph = (args: AccountMfaArgs): Promise<Graph> => captureGraph(() => new AccountMfa("account", args));
 const names = (nodes: Graph): string[] => nodes.map(({ name }) => name).sort();
@@ -28,7 +28,7 @@ test("the whole account, golden", async () => {
         },
         { name: "office", sourceIp: "192.0.2.10" },
     ];
-    const clientCertificates = "⟦account-client-operator.credentials⟧";
+    const clientCertificates = referToCredentials("account-client-operator");
     const plan = "account";
     const nodes = await graph({
         authority: { organization: "Example", keyAlgorithm: "EC-P256", validity: "730d", renewBefore: "60d" },

@@ -2,7 +2,12 @@
 import { describe, expect, test } from "@jest/globals";
 import { AccountMfa } from "../../../../../components/outscale/account-mfa/account-mfa";
 import type { AccountMfaArgs, ProfileArgs } from "../../../../../components/outscale/account-mfa/args";
-import { captureGraph, type Graph, type Node } from "../../../../support/shared/components/graph";
+import {
+    captureGraph,
+    referToCredentials,
+    type Graph,
+    type Node,
+} from "../../../../support/shared/components/graph";
 
 const whole: AccountMfaArgs = {
     clients: { operator: {}, card: { csrPem: "CSR" } },
@@ -39,7 +44,7 @@ function ancestors(nodes: Graph, name: string): Set<string> {
 
 const plan = "account";
 /** What has to be undone before the account opens again has them in its own state. */
-const credentials = { clientCertificates: "⟦account-client-operator.credentials⟧" };
+const credentials = { clientCertificates: referToCredentials("account-client-operator") };
 
 test("without any of it, the component is what it was", async () => {
     const names = (await graph({ clients: { operator: {} } })).map(({ name }) => name);
