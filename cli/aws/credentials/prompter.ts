@@ -49,7 +49,7 @@ function noTerminalError(action: string): SignInFailed {
     return new SignInFailed(
         "noTerminal",
         `Cannot ${action}: there is no terminal, or another program is using it.`,
-        "Run this once in a terminal, which saves the session, or set an askpass program with `--askpass` or PORTCULLIS_ASKPASS.",
+        "Run `portcullis credentials login --profile <name>` in a terminal, which saves the session. To be asked in a dialog, add `--askpass <program>` to the profile's `credential_process` (CliProfile: `askpass`), or set PORTCULLIS_ASKPASS.",
     );
 }
 

@@ -11,6 +11,7 @@ import type { SessionRequest } from "./request";
 import { chooseRole, noRolesError, parseRolePairs, type RolePair } from "./roles";
 import { assumeRole, type AssumeRoleParams } from "./sts";
 import { findClockError } from "./sts-response";
+import { locatePage } from "../../../provider/shared/manual";
 
 export interface SignInContext {
     readonly request: SessionRequest;
@@ -167,8 +168,8 @@ function requireRolePairs(roles: readonly string[]): readonly RolePair[] {
     if (pairs.length > 0 || roles.length === 0) return pairs;
     throw new SignInFailed(
         "role",
-        `The identity provider sends "${toShortLine(roles[0] ?? "")}" as the AWS role, which is not a pair of ARNs.`,
-        "Configure it to send the ARNs of the role and the SAML provider, separated by a comma.",
+        `The identity provider sends "${toShortLine(roles[0] ?? "")}" in the SAML attribute Role, which is not a pair of ARNs.`,
+        `Have it send "<role ARN>,<SAML provider ARN>". Keycloak sends the names of the user's roles: assign a client role with such a name, and turn off the client's full scope. See ${locatePage("docs/reference/topics/identity-providers.md")}.`,
     );
 }
 

@@ -65,7 +65,7 @@ export async function loadApproverKey(
     if (keyText.includes("BEGIN OPENSSH PRIVATE KEY")) {
         const remedy =
             "Approve a manifest with --ssh-key, and a token with the key that is registered with the HSMs.";
-        throw invalidFlagError("--key", "This is an SSH key; nothing was signed.", remedy);
+        throw invalidFlagError("--key", `${flags.key} is an SSH key; nothing was signed.`, remedy);
     }
     // `true` also accepts an unencrypted key file.
     const signer = await openSigner(flags, true);

@@ -32,7 +32,7 @@ export async function approveManifest(path: string, text: string, flags: Approve
     refuseExistingOutput(flags.out);
     if (flags.username !== undefined) {
         // `--username` only applies to signing an HSM quorum token, so the approver may have the wrong file.
-        const problem = "This is a manifest, and --username is for tokens only. Nothing was signed.";
+        const problem = `${path} is a manifest, and --username is for tokens only. Nothing was signed.`;
         throw invalidFlagError("--username", problem, "Remove --username: your name comes from the policy.");
     }
     const manifest = readManifest(text);

@@ -38,12 +38,17 @@ import { refuseExistingOutput, writeOutputFile } from "./output";
 import { CLOCK } from "./record";
 import { requireAcceptedPolicy } from "./trust";
 import { printMessage } from "./print";
+import { invalidInput, tryOrUndefined } from "../../../provider/shared/errors";
 
 const REFUSAL_MESSAGE = "The token is refused, and nothing was signed";
 
 export async function approveToken(path: string, text: string, flags: ApproveFlags): Promise<void> {
     refuseExistingOutput(flags.out);
-    const file = readTokenFile(text);
+    const file = tryOrUndefined(() => readTokenFile(text));
+    if (file === undefined) {
+        const problem = `The file ${path} is neither a manifest nor a CloudHSM token; nothing was signed.`;
+        throw invalidInput(undefined, problem, "Ask whoever made it for the original file, unchanged.");
+    }
     if (flags.sshKey !== undefined) {
         const problem = "The HSMs do not accept SSH signatures.";
         throw invalidFlagError("--ssh-key", problem, "Use your RSA key: --key FILE.");
@@ -183,6 +188,6 @@ function requireUsername({ username: name }: ApproveFlags): string {
 
 function wrongKeyError(): Error {
     const problem =
-        "This is not your registered key; nothing was signed. The HSMs accept only the 2048-bit RSA key that you registered.";
+        "The signing key is not your registered key; nothing was signed. The HSMs accept only the 2048-bit RSA key that you registered.";
     return invalidFlagError("--key", problem, "Use your registered key.");
 }

@@ -22,7 +22,7 @@ export async function watchForTokens(location: string, flags: ApproveFlags): Pro
     const { signer, approver } = await loadApproverKey(flags, context);
     if (!canSignTokens(signer.publicKey, approver, context.policy)) {
         const problem =
-            "This is not your registered key. The HSMs accept only signatures made with the RSA key that you registered.";
+            "The signing key is not your registered key. The HSMs accept only signatures made with the RSA key that you registered.";
         throw invalidFlagError("--key", problem, "Use your registered key.");
     }
     const signingAgent: Agent = {

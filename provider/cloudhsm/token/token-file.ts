@@ -129,16 +129,16 @@ function formatFile(file: unknown): string {
     return `${JSON.stringify(file, null, 2)}\n`;
 }
 
-const USE_ORIGINAL_REMEDY = "Use the file that `quorum token-sign generate` wrote, unchanged.";
+const CHECK_CLI_REMEDY = "Check which version of the CloudHSM CLI wrote it.";
 
 function parseTokenJson(text: string): unknown {
-    return parseJson(text, "No token was signed or used: the token file", { remedy: USE_ORIGINAL_REMEDY });
+    return parseJson(text, "No token was signed or used: the token file", { remedy: CHECK_CLI_REMEDY });
 }
 
 function invalidTokenFileError(): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
-        problem: "This is not a token file of the CloudHSM CLI; no token was signed or used.",
-        remedy: USE_ORIGINAL_REMEDY,
+        problem: "No token was signed or used: the token file has an unknown format.",
+        remedy: CHECK_CLI_REMEDY,
     });
 }

@@ -343,11 +343,15 @@ function pickSettings({ state, tag, expirationDate }: OwnedKey): KeySettings & {
     return { state, tag: tag ?? "", ...optionalExpiration(expirationDate) };
 }
 
-function successorFailedError(accessKeyId: string, previousKeyId: string, cause: Error): PortcullisError {
+function successorFailedError(
+    accessKeyId: string,
+    previousKeyId: string,
+    cause: PortcullisError,
+): PortcullisError {
     return new PortcullisError({
         code: "ProofFailed",
-        problem: `The access key ${previousKeyId} was not removed: its replacement ${accessKeyId} does not work (${cause.message}).`,
-        remedy: "Find out why the new key does not work, run `pulumi refresh`, then run again. No key was removed.",
+        problem: `The access key ${previousKeyId} was not removed: its replacement ${accessKeyId} does not work. ${cause.problem}`,
+        remedy: "Find out whether somebody deleted or deactivated it, then run `pulumi up --refresh`. No key was removed.",
         cause,
     });
 }

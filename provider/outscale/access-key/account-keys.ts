@@ -319,7 +319,7 @@ export async function findKeyFailure(
     api: OutscaleApi,
     key: { readonly accessKeyId: string; readonly secretKey: string },
     sleep: (ms: number) => Promise<void>,
-): Promise<Error | undefined> {
+): Promise<PortcullisError | undefined> {
     for (let attempt = 1; ; attempt += 1) {
         // Each attempt needs a new client, because a client stops calling once its key has been rejected.
         const keyClient = api.withAccessKey({ accessKey: key.accessKeyId, secretKey: key.secretKey });

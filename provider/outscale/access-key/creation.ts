@@ -40,7 +40,7 @@ export async function createVerifiedKey(
         const failure = await findKeyFailure(api, { accessKeyId, secretKey }, context.sleep);
         if (failure !== undefined) {
             await removeKey(api, accessKeyId, userName, now);
-            throw keyNotWorkingError(accessKeyId, failure);
+            throw keyNotWorkingError(accessKeyId, inputs.tag, failure);
         }
         api.claimedIds.add(accessKeyId);
         const state = { ...inputs, accessKeyId, secretKey, since, ...optionalExpiration(expirationDate) };
@@ -67,11 +67,11 @@ export async function removePendingKeys(
             await removeKey(api, accessKeyId, userName, now);
 }
 
-function keyNotWorkingError(accessKeyId: string, cause: Error): PortcullisError {
+function keyNotWorkingError(accessKeyId: string, tag: string, cause: PortcullisError): PortcullisError {
     return new PortcullisError({
         code: "ProofFailed",
-        problem: `The new access key ${accessKeyId} did not work in three tries and was removed.`,
-        remedy: `Check the API's answer (${cause.message}), then run again. The existing keys were not changed.`,
+        problem: `The new access key ${accessKeyId}${tag === "" ? "" : ` (tag "${tag}")`} did not work in three tries and was removed. ${cause.problem}`,
+        remedy: "A new key can be slow to become valid: run again in a few minutes. No other key was changed.",
         cause,
     });
 }

@@ -126,7 +126,7 @@ describe("portcullis approve, before hostile files", function () {
         room.manifest("swapped.json");
         const named = ["--username", "admin2"];
         await room.refused(
-            /This is a manifest, and --username is for tokens/,
+            /is a manifest, and --username is for tokens/,
             "swapped.json",
             ...as("admin2"),
             ...named,

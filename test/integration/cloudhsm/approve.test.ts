@@ -157,7 +157,7 @@ describe("portcullis approve", function () {
     it("says how an SSH key approves, where it is given as the key of the HSMs", async () => {
         room.manifest("confused.json");
         room.write("confused.key", "-----BEGIN OPENSSH PRIVATE KEY-----\n");
-        const words = /This is an SSH key; nothing was signed\. Approve a manifest with --ssh-key/;
+        const words = /is an SSH key; nothing was signed\. Approve a manifest with --ssh-key/;
         await room.refused(words, "confused.json", "--key", "confused.key", ...BY);
     });
 

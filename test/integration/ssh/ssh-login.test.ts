@@ -105,7 +105,7 @@ describe("a session on a worker", function () {
         assert.match(away.message, /cannot be reached \(ECONNREFUSED\)/);
         const noKey = "-----BEGIN OPENSSH PRIVATE KEY-----\nc2VjcmV0\n-----END OPENSSH PRIVATE KEY-----\n";
         await assert.rejects(openSession(worker, noKey), (error: Error) => {
-            assert.match(error.message, /Not an SSH private key, or an encrypted one/);
+            assert.match(error.message, /secret is damaged or has a passphrase/);
             assert.equal(`${error.message} ${String(error.cause)}`.includes("c2VjcmV0"), false);
             return true;
         });

@@ -161,8 +161,9 @@ function validatePrivateKey(privateKey: string): void {
     if (!(parsed instanceof Error) && parsed.isPrivateKey()) return;
     throw new PortcullisError({
         code: "InvalidInput",
-        problem: "Not an SSH private key, or an encrypted one.",
-        remedy: "Use the secret's privateKey unchanged.",
+        problem:
+            "No login was tried: the private key in the SshKeyRotation's secret is damaged or has a passphrase.",
+        remedy: "If the secret was edited, move its label AWSCURRENT back to the version before the edit.",
     });
 }
 

@@ -24,6 +24,6 @@ export function parseRotatedKey(value: string | undefined): RotatedKey {
     throw new PortcullisError({
         code: "InvalidInput",
         problem: "The secret does not contain a rotated SSH key.",
-        remedy: "Use the `secretArn` of an SshKeyRotation.",
+        remedy: "Use the `secretArn` of an SshKeyRotation. If its secret was edited, move the label AWSCURRENT back to the version before the edit.",
     });
 }

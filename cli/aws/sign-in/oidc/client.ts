@@ -92,7 +92,7 @@ export function translateOidcError(error: unknown, { host }: URL, signal: AbortS
             return new SignInFailed(
                 "answer",
                 `${host} reports that the sign-in was denied.${providerMessage}`,
-                "Run again and approve the sign-in.",
+                "If you declined it, run again and approve it. Otherwise ask your administrator for access to the application.",
             );
         case "expired_token":
         case "OAUTH_TIMEOUT":

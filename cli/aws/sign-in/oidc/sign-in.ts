@@ -236,6 +236,6 @@ function cannotPromptError(): SignInFailed {
     return new SignInFailed(
         "noTerminal",
         "Cannot show where to sign in: there is neither a terminal nor a browser.",
-        "Run this once in a terminal; the session is then cached.",
+        "Run `portcullis credentials login --profile <name>` in a terminal, which saves the session.",
     );
 }

@@ -8,8 +8,8 @@ import { buffer } from "node:stream/consumers";
 import { pipeline as pipeAll } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { extract, pack, type Pack } from "tar-stream";
-import { invalidArchiveError } from "../../../../provider/vault/snapshot/archive/members";
 import { readVarint } from "../../../../provider/vault/snapshot/archive/protobuf";
+import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 
 /** The audit devices, the CRLs that a `cert` auth method downloads, and the ACME challenges that a PKI would validate. */
 const OUTWARD_KEY =
@@ -90,7 +90,10 @@ function hideEntry(bytes: Buffer, offset: number): number {
     const entry = readVarint(bytes, offset);
     const key = entry && bytes[entry.end] === KEY_TAG ? readVarint(bytes, entry.end + 1) : undefined;
     if (entry === undefined || key === undefined)
-        throw invalidArchiveError("The archive's state.bin is not a sequence of storage entries.");
+        throw new SnapshotRefused(
+            "The archive's state.bin is not a sequence of storage entries.",
+            "Take a new snapshot: this one is not a valid backup.",
+        );
     if (OUTWARD_KEY.test(bytes.toString("latin1", key.end, key.end + key.value))) bytes.write("_", key.end);
     return entry.end + entry.value;
 }

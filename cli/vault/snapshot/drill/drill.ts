@@ -17,7 +17,7 @@ import type { ArchiveInfo } from "../../../../provider/vault/snapshot/archive/ar
 import { uploadAndConfirm } from "../restore/outcome";
 import { type RestoreEvent, verifyWithProgress } from "../restore/restore";
 import { sendSnapshot } from "../restore/send";
-import { isSealMismatch, otherSealKeyError } from "../restore/upload";
+import { isSealMismatch } from "../restore/upload";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
 import { checkSealKey } from "../restore/seal-key";
 import { StateReader } from "../restore/state-reader";
@@ -103,6 +103,7 @@ async function restoreAndCompare(
         const uploadStartMs = performance.now();
         await uploadAndConfirm(activeNode, {
             token,
+            name: snapshot.manifest.id,
             size: snapshot.manifest.size,
             read: () => streamVerifiedSnapshot(store, snapshot),
             rewrite: disarmArchive,
@@ -127,7 +128,11 @@ async function restoreAndCompare(
 async function assertSealOpens(node: ActiveNode, token: string, sealedSums: string): Promise<void> {
     const chunks = packSealedSums(sealedSums);
     await sendSnapshot(await node.confirmActive(), token, { chunks }).catch((error: unknown) => {
-        if (isSealMismatch(error)) throw otherSealKeyError();
+        if (isSealMismatch(error))
+            throw new SnapshotRefused(
+                "The drill's server cannot decrypt the snapshot: its seal key is not the snapshot's.",
+                "Give --seal-file the seal block of the cluster that saved the snapshot.",
+            );
         const messages = error instanceof VaultRefusal ? error.serverMessages : [];
         if (!messages.some((text) => text.includes("failed checking integrity"))) throw error;
     });

@@ -13,6 +13,7 @@ import {
     type Start,
 } from "./start";
 import { checkUploadTime } from "./upload-time";
+import { locatePage } from "../../../../provider/shared/manual";
 
 /** The cluster's Auto Scaling group, and its instances. */
 export interface Group {
@@ -45,7 +46,7 @@ export interface Vault {
     /** Estimates how long so many bytes take to reach a node. Returns undefined if no node answers. */
     estimateUploadMs(size: number): Promise<number | undefined>;
     /** Initialises a node, and waits until it is active. */
-    initialise(): Promise<{ readonly token: string; readonly active: ActiveAnswer }>;
+    initialise(node: string): Promise<{ readonly token: string; readonly active: ActiveAnswer }>;
     /** Lists the instance ids of Raft's voters. Returns undefined if no administrator can sign in to ask. */
     listVoters(): Promise<readonly string[] | undefined>;
 }
@@ -233,7 +234,7 @@ async function takeStep({ group, vault, source }: RebuildOptions, step: Step): P
             return group.reboot(step.node);
         case "restore": {
             // The root token exists only here. If this run ends before the restore, the next one replaces the node.
-            const { token, active } = await vault.initialise();
+            const { token, active } = await vault.initialise(step.node.id);
             const { node, started } = step;
             assertOwnAddress({ nodes: [node], answers: [active] }, group.name);
             const { id: snapshot, digest } = source;
@@ -263,6 +264,6 @@ function timeoutError(step: Step, { answers }: Situation): Error {
     const silence = answers.find((answer) => answer.kind === "none")?.reason ?? "";
     return new SnapshotRefused(
         `Gave up after ${STEP_TIMEOUT_MS / 60_000} minutes of waiting for ${awaited}. ${silence}`.trim(),
-        "Read the Auto Scaling group's activity history and the nodes' logs. Then run the same command again to resume.",
+        `Read the Auto Scaling group's activity history and the nodes' consoles: see ${locatePage("docs/reference/topics/vault-troubleshooting.md")}. Then run the same command again to resume.`,
     );
 }

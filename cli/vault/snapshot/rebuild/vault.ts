@@ -18,6 +18,7 @@ import { SnapshotRefused } from "../../../../provider/vault/snapshot/errors";
 import { listRaftServers } from "../restore/target-cluster";
 import type { Vault } from "./rebuild";
 import { TEMPORARY_SHARES, type Answer } from "./situation";
+import { locatePage } from "../../../../provider/shared/manual";
 
 const initSchema = z.object({ root_token: z.string().min(1) });
 /** A node says that the key is missing only once it has read the whole body. */
@@ -50,7 +51,7 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
             closeAfter(createVaultClient(target, undefined, { retryWindowMs: 0 }), (server) =>
                 measureLink(server, size),
             ),
-        async initialise() {
+        async initialise(node) {
             const body = { recovery_shares: TEMPORARY_SHARES, recovery_threshold: TEMPORARY_SHARES };
             const { data } = await closeAfter(createVaultClient(target, undefined), (server) =>
                 server.call("POST", "sys/init", initSchema, { body, atMostOnce: true }),
@@ -62,8 +63,8 @@ export function openVault(target: VaultTarget, identity: ClientIdentity | undefi
                 await sleep(500);
             }
             throw new SnapshotRefused(
-                "The new node was initialised, but does not become active.",
-                "Check the node's log for why it cannot use its seal key. Then run the same command again.",
+                `The new node ${node} was initialised, but does not become active.`,
+                `Its console says why: see "If a node does not start" in ${locatePage("docs/reference/topics/vault-troubleshooting.md")}. Then run the same command again.`,
             );
         },
         listVoters: async () => identity && closeAfter(createVaultClient(target, identity), readVoters),

@@ -46,7 +46,7 @@ export async function checkSnapshotFile(path: string): Promise<SnapshotFile> {
         throw invalidSettingError(
             "--file",
             `The file ${path} is not a complete snapshot. ${error.problem} Nothing was sent.`,
-            "Use the file exactly as it was saved: do not unpack or repack it. If the file is damaged, restore another snapshot.",
+            "Get the file again, exactly as it was saved: do not unpack or repack it. If the original is damaged too, restore another snapshot.",
         );
     }
 }
@@ -112,5 +112,5 @@ async function uploadFile(node: ActiveNode, options: RestoreFileOptions): Promis
             "Run again once nothing writes to the file.",
         );
     const read = () => verifyChunks(streamFile(file.path), file, fileChangedError);
-    return uploadAndConfirm(node, { token, size: file.size, read, forceShamir, report });
+    return uploadAndConfirm(node, { token, name: file.path, size: file.size, read, forceShamir, report });
 }

@@ -72,7 +72,14 @@ async function restoreOnNode(node: ActiveNode, options: RestoreOptions): Promise
         yield* streamVerifiedSnapshot(store, snapshot);
         onVerified();
     };
-    await uploadAndConfirm(node, { token, size: manifest.size, read, forceShamir, report });
+    await uploadAndConfirm(node, {
+        token,
+        name: manifest.id,
+        size: manifest.size,
+        read,
+        forceShamir,
+        report,
+    });
 }
 
 interface Verification extends Pick<RestoreOptions, "store" | "snapshot"> {

@@ -16,6 +16,8 @@ export type UploadEvent =
 
 export interface UploadOptions {
     readonly token: string;
+    /** The snapshot's id or path, for messages. */
+    readonly name: string;
     /** Size of the archive, in bytes. */
     readonly size: number;
     /** Reads the archive from its start. Throws before the last chunk if the content is not the expected one. */
@@ -42,12 +44,13 @@ export async function uploadArchive(node: ActiveNode, options: UploadOptions): P
         if (!isSealMismatch(error)) throw error;
         // Read the whole archive again, to learn which type of seal the snapshot has.
         const snapshotStateReader = new StateReader();
-        await checkArchive(options.read(), snapshotStateReader.add);
+        const { sealKey } = await checkArchive(options.read(), snapshotStateReader.add);
         const seals = {
             snapshot: snapshotStateReader.info.sealType,
+            sealKey,
             server: (await readSealStatus(node.server)).type,
         };
-        const refusal = findSealMismatchError(seals, options.forceShamir === true);
+        const refusal = findSealMismatchError(seals, options);
         if (refusal !== undefined) throw refusal;
     }
     options.report({ event: "forcing" });
@@ -77,27 +80,31 @@ async function sendWithProgress(
 }
 
 /** Returns the error for a snapshot that the server's seal cannot open, or undefined if the restore may be forced. */
-export function findSealMismatchError(
-    seals: { readonly snapshot: string | undefined; readonly server: string },
-    forceShamir: boolean,
+function findSealMismatchError(
+    seals: {
+        readonly snapshot: string | undefined;
+        readonly sealKey?: string | undefined;
+        readonly server: string;
+    },
+    { name, forceShamir }: UploadOptions,
 ): SnapshotRefused | undefined {
-    if (seals.snapshot !== "shamir") return otherSealKeyError();
+    const problem = `The server cannot decrypt the snapshot ${name}`;
+    if (seals.snapshot !== "shamir") {
+        const keyId = seals.sealKey === undefined ? "" : ` (key id "${seals.sealKey}")`;
+        return new SnapshotRefused(
+            `${problem}: its seal key is not the snapshot's${keyId}. Nothing was changed.`,
+            "Start a server with the seal block of the cluster that saved the snapshot. Do not force the restore: the server would stay sealed permanently.",
+        );
+    }
     if (seals.server !== "shamir") {
         return new SnapshotRefused(
-            `The server cannot decrypt this snapshot: the snapshot is sealed with Shamir unseal keys, and the server with "${seals.server}". Nothing was changed.`,
+            `${problem}: the snapshot is sealed with Shamir unseal keys, and the server with "${seals.server}". Nothing was changed.`,
             "Start a server without a seal block, initialise and unseal it, and restore to it with --force-shamir. You will need the snapshot's unseal keys.",
         );
     }
-    if (forceShamir) return undefined;
+    if (forceShamir === true) return undefined;
     return new SnapshotRefused(
-        "The server cannot decrypt this snapshot: its Shamir unseal keys differ from the snapshot's. Nothing was changed.",
+        `${problem}: its Shamir unseal keys differ from the snapshot's. Nothing was changed.`,
         "If you have the snapshot's unseal keys, run this again with --force-shamir. The server then loses its own data, and stays sealed until you unseal it with those keys.",
-    );
-}
-
-export function otherSealKeyError(): SnapshotRefused {
-    return new SnapshotRefused(
-        "The server cannot decrypt this snapshot: its seal key is not the snapshot's. Nothing was changed.",
-        "Start a server with the snapshot's seal key. Do not force the restore: the server would accept data that it cannot decrypt, and stay sealed permanently.",
     );
 }

@@ -25,18 +25,17 @@ export async function waitForLaunch(options: LaunchWaitOptions): Promise<void> {
         if (count > highestCount) [highestCount, lastProgressAt] = [count, now()];
         const status = `${clusterName} has ${count} of ${declared} nodes`;
         if (now() - lastProgressAt >= timeoutMs) {
-            const reason =
-                (await options.explainFailure()) ?? "No failed launch in this deployment explains it.";
+            const reason = (await options.explainFailure()) ?? "No failed launch was found.";
             const groupFlags = `--region ${region} --auto-scaling-group-name ${clusterName}`;
             throw new PortcullisError({
                 code: "ServiceError",
                 problem: `${status}, and no further node started in ${formatDuration(timeoutMs)}. ${reason}`,
                 remedy: [
-                    "  Remove the cause, and run `pulumi up` again. The group stays, and keeps trying. To see its attempts:",
+                    "  The group stays, and keeps trying. Look for a StatusMessage in its attempts:",
                     `    aws autoscaling describe-scaling-activities ${groupFlags}`,
-                    "  After a day of failures, AWS may suspend launches. To resume them:",
+                    "  If none is recent, AWS may have suspended launches after a day of failures. To resume them:",
                     `    aws autoscaling resume-processes ${groupFlags}`,
-                    "  If the group was resized or deleted outside Pulumi, run `pulumi up --refresh`.",
+                    "  Then run `pulumi up` again, or `pulumi up --refresh` if the group was resized or deleted outside Pulumi.",
                 ].join("\n"),
             });
         }

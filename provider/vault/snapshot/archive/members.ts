@@ -32,7 +32,7 @@ export interface SnapshotMeta {
 }
 
 export function invalidArchiveError(problem: string, cause?: unknown): SnapshotRefused {
-    const remedy = "Take a new snapshot: this one cannot be restored, and is not a valid backup.";
+    const remedy = "The server sent no valid snapshot: check its log and any proxy before it, and run again.";
     return new SnapshotRefused(problem, remedy, cause);
 }
 

@@ -179,7 +179,7 @@ describe("approving a manifest", () => {
     test("refuses an SSH key in --key, and an output that cannot be written", async () => {
         await prepare({ approvers: [], accepted: POLICY });
         const key = write("id_ed25519", "-----BEGIN OPENSSH PRIVATE KEY-----\n");
-        await expectRefusal(() => approve({ key }), "This is an SSH key");
+        await expectRefusal(() => approve({ key }), "is an SSH key");
         await expectRefusal(() => approve({ out: locate("key.pem/approval") }), "cannot be written");
     });
 
@@ -211,6 +211,11 @@ describe("signing a token file", () => {
     test.each(TOKEN_CASES)("refuses %s", async (_case, setup, reason) => {
         await prepare(setup);
         await expectRefusal(sign, reason);
+    });
+
+    test("names a file that is neither a manifest nor a token", async () => {
+        const path = write("other.json", "{}");
+        await expectRefusal(() => runApprove(path, flags), `${path} is neither a manifest nor`);
     });
 
     test("refuses an approver's key that the HSMs would not accept, in every mode", async () => {

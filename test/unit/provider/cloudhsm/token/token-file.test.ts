@@ -104,7 +104,7 @@ describe("token files", () => {
         ],
     ])("refuses %s, and repeats nothing of it", (_what, text) => {
         expect(() => readTokenFile(text)).toThrow(
-            /^(This is not a token file of the CloudHSM CLI; no token was signed or used|No token was signed or used: the token file is not JSON)\. Use the file that `quorum token-sign generate` wrote, unchanged\.$/,
+            /^No token was signed or used: the token file (has an unknown format|is not JSON)\. Check which version of the CloudHSM CLI wrote it\.$/,
         );
     });
 

@@ -96,7 +96,7 @@ describe("the key before is kept", () => {
         const error = await rejection(accessKey.update(id, forged, wanted, process.context));
         expect(error).toMatchObject({ code: "ProofFailed" });
         expect(error.message).toMatch(
-            /was not removed: its replacement \w+ does not work .* No key was removed\.$/,
+            /was not removed: its replacement \w+ does not work\. .* No key was removed\.$/,
         );
         expect(keysOf(account)).toHaveLength(2);
     });

@@ -121,6 +121,7 @@ describe("making a key", () => {
         const error = await rejection(accessKey.create(inputs(), process.context));
         expect(error).toMatchObject({ code: "ProofFailed" });
         expect(error.message).toMatch(/did not work in three tries and was removed\./);
+        expect(error.message).not.toContain("Do not just try again");
         expect(keysOf(account)).toEqual([]);
         // Never a fourth bad signature in a row: that is when the service blocks.
         expect(process.calls.filter(({ status }) => status === 401)).toHaveLength(3);

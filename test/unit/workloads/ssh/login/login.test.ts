@@ -48,7 +48,7 @@ test.each<[string, () => string[]]>([
 
 test("refuses a public key in place of the private one", async () => {
     await expect(openSession(describeLogin([host.publicKey]), user.publicKey)).rejects.toThrow(
-        "Not an SSH private key",
+        "secret is damaged or has a passphrase",
     );
     expect(attempts).toBe(0);
 });

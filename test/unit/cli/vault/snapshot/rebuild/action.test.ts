@@ -119,7 +119,9 @@ test("a new node that stays sealed is initialised only once", async () => {
             return { initialized: true, sealed: true };
         },
     });
-    await expect(openVault(server.target, undefined).initialise()).rejects.toThrow("does not become active");
+    await expect(openVault(server.target, undefined).initialise("i-1")).rejects.toThrow(
+        /i-1 .* does not become active/,
+    );
     expect(listChanges()).toEqual(["POST sys/init"]);
 });
 
