@@ -98,10 +98,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);
         const mergedOptions = pulumi.mergeOptions(opts, { additionalSecretOutputs: [...secrets], aliases });
         announceRun();
-        const {
-            stackTraceLimit,
-            prepareStackTrace,
-        }: { stackTraceLimit: number; prepareStackTrace?: unknown } = Error;
+        const { stackTraceLimit } = Error;
+        const prepareStackTrace: unknown = Reflect.get(Error, "prepareStackTrace");
         // The SDK captures four stack traces per property to find leaked promises. With source maps, that is half the
         // run time of a large program. It takes one more without a limit, which the engine would print below a refusal.
         if (!process.env.PULUMI_DEBUG_PROMISE_LEAKS)

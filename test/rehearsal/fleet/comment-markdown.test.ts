@@ -130,7 +130,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
     });
 
     it("has no markup of anybody's text, and always tells the refusal", async () => {
-        const samples = await fc.sample(fc.tuple(awkward, awkward, awkward), 1_500);
+        const samples = await fc.sample(fc.tuple(awkward, awkward, awkward), { numRuns: 1_500 });
         const comments = samples.map(([name, reason, warning]) =>
             formatPreviewComment({
                 stack: "prod",

@@ -139,7 +139,7 @@ describe(`PKCS#12 files${skip}`, function () {
         const environment = foundOrSkip(this, await findPythonTool("cryptography"));
         const passwords = await fc.sample(
             fc.string({ unit: "grapheme-ascii", minLength: 12, maxLength: 128 }),
-            25,
+            { numRuns: 25 },
         );
         const [{ contents } = assert.fail()] = bundles;
         const others = await Promise.all(

@@ -3,5 +3,5 @@ import { expect, test } from "@jest/globals";
 import * as fc from "fast-check";
 
 test("fast-check draws the same cases every time", async () => {
-    expect(await fc.sample(fc.uuid(), 5)).toEqual(await fc.sample(fc.uuid(), 5));
+    expect(await fc.sample(fc.uuid(), { numRuns: 5 })).toEqual(await fc.sample(fc.uuid(), { numRuns: 5 }));
 });

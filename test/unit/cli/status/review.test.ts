@@ -114,7 +114,9 @@ test.each(STACKS)(
             [],
         );
         expect(screen).not.toMatch(/^ {2}(right|lifetime|expires) |the state and the keys/m);
-        const shuffled = await fc.sample(fc.shuffledSubarray(resources, { minLength: resources.length }), 2);
+        const shuffled = await fc.sample(fc.shuffledSubarray(resources, { minLength: resources.length }), {
+            numRuns: 2,
+        });
         for (const other of [resources.toReversed(), ...shuffled])
             expect(review({ deployment: { resources: other } }).printed).toBe(printed);
     },

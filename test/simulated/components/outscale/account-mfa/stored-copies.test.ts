@@ -12,7 +12,7 @@ function countCopies({ state }: Account, pem: unknown): Record<string, number> {
     const counts = state.resources
         .filter(({ name }) => name.startsWith("account"))
         .map(({ name, checkedInputs, outputs }) => {
-            const stored = JSON.stringify(revealSecrets([checkedInputs, outputs]));
+            const stored = JSON.stringify(revealSecrets({ checkedInputs, outputs }));
             return [name, stored.split(JSON.stringify(pem)).length - 1] as const;
         });
     return Object.fromEntries(counts.filter(([, count]) => count > 0));

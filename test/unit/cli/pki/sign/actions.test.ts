@@ -59,14 +59,12 @@ beforeAll(async () => {
     files["outside.csr"] = await request("vault", "vault.example.com");
     files["nameless.csr"] = await request("vault");
     files["misleading.csr"] = await request("vault\u202Egro.elpmaxe", "vault.example.org");
-    files["ed25519.key"] = String(
-        generateKeyPairSync("ed25519").privateKey.export({
-            type: "pkcs8",
-            format: "pem",
-            cipher: "aes-256-cbc",
-            passphrase: PASSPHRASE,
-        }),
-    );
+    files["ed25519.key"] = generateKeyPairSync("ed25519").privateKey.export({
+        type: "pkcs8",
+        format: "pem",
+        cipher: "aes-256-cbc",
+        passphrase: PASSPHRASE,
+    });
     files["plain.key"] = tiers.intermediate.key;
     files["no-lists.pem"] = (await authority({ keyUsage: KEY_CERT_SIGN }, tiers.root.key)).pem;
     files["expired.pem"] = (await authority({ notAfter: daysFromNow(-1) }, tiers.root.key)).pem;
