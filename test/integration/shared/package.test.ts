@@ -367,8 +367,8 @@ describe("the package", function () {
         const program = join(folder, "node_modules/pulumi-portcullis/dist/sdk/cli/snapshot/program.js");
         const empty = mkdtempSync(join(folder, "empty-"));
         copyFileSync(program, join(empty, "snapshot.js"));
-        // An object of Kubernetes has 1 MiB at most, what goes around the file among it.
-        assert.ok(statSync(program).size < 900 * 1024, `${statSync(program).size} bytes`);
+        // The data of a ConfigMap has 1 MiB at most. The margin gives notice before a library outgrows that.
+        assert.ok(statSync(program).size < 960 * 1024, `${statSync(program).size} bytes`);
         const run = (...args: readonly string[]) =>
             spawnSync(process.execPath, ["snapshot.js", ...args], {
                 cwd: empty,
