@@ -22,7 +22,7 @@ export async function findHsmMismatch(
 ): Promise<HsmMismatch | undefined> {
     const answer = await aws.call("cloudhsm", "DescribeClusters", { Filters: { clusterIds: [clusterId] } });
     if (answer !== undefined && answer.Clusters === undefined)
-        throw foreignAnswerError("cloudhsm:DescribeClusters");
+        throw foreignAnswerError("cloudhsm:DescribeClusters", "no list of clusters", aws.hosts?.cloudhsm);
     const cluster = answer?.Clusters?.find(({ ClusterId }) => ClusterId === clusterId);
     if (cluster === undefined) {
         return {

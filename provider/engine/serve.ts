@@ -19,6 +19,7 @@ import {
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
 import { isRefusal, PortcullisError } from "../shared/errors";
+import { locatePage } from "../shared/manual";
 import { hasUnknown } from "./inputs";
 import { createLog, markTransient, type WriteLog } from "./log";
 import {
@@ -266,10 +267,14 @@ function assertCreatesFirst(token: string, id: string, { autonaming, isPlugin }:
 }
 
 function notImportableError(token: string): PortcullisError {
+    const page = {
+        "aws:CliProfile": locatePage("docs/reference/resources/cli-profile.md"),
+        "vault:VaultInitialization": locatePage("docs/reference/resources/vault-initialization.md"),
+    }[token];
     return new PortcullisError({
         code: "InvalidInput",
         problem: `Resources of type portcullis:${token} cannot be imported.`,
-        remedy: `Declare the resource and run \`pulumi up\`. The type's reference page explains how to adopt an existing object (${quoteArgument("adopt")}).`,
+        remedy: `Declare the resource and run \`pulumi up\`.${page === undefined ? "" : ` To take over an existing object, set ${quoteArgument("adopt")}: see ${page}.`}`,
     });
 }
 

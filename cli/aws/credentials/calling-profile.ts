@@ -1,6 +1,8 @@
 /** Finds the AWS profile that ran `portcullis credentials`. AWS tools do not tell a credential process its profile. */
 import { isDeepStrictEqual } from "node:util";
 import {
+    getSelectedProfile,
+    readProfiles,
     resolveProfileChain,
     type Profiles,
     type ProfileSettings,
@@ -26,6 +28,13 @@ export function findCallingProfile(
     // Reverse the chain, so that the selected profile's settings override those of its source profiles.
     const chainEntries = chain.toReversed().flatMap((settings) => Object.entries(settings));
     return otherCaller ?? Object.fromEntries(chainEntries);
+}
+
+/** Returns the name of a profile whose `credential_process` has these flags, preferring the selected profile. */
+export function findCallingProfileName(flags: ParsedArgs["flags"]): string | undefined {
+    const profiles = readProfiles();
+    const names = [getSelectedProfile(), ...profiles.keys()];
+    return names.find((name) => hasFlags(profiles.get(name)?.credential_process ?? "", flags));
 }
 
 /** Returns the arguments of a `credential_process`, or undefined unless it runs `portcullis credentials`. */

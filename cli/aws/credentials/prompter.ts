@@ -2,7 +2,7 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { promisify } from "node:util";
-import { PromptCancelled, SignInFailed } from "../sign-in/failure";
+import { adviseLogin, PromptCancelled, SignInFailed } from "../sign-in/failure";
 import type { Prompter, Question } from "../sign-in/identity-provider";
 import { sanitizeLine } from "../../../provider/shared/text/one-line";
 import { errorCode, getSystemCode } from "../../../provider/shared/error-code";
@@ -22,12 +22,13 @@ const QUESTION_NAMES: Readonly<Record<Question["kind"], string>> = {
 /** Long enough for the user to find their phone. */
 const ASKPASS_TIMEOUT_MS = 5 * 60_000;
 
-export function createPrompter(options: PromptOptions): Prompter {
+export function createPrompter(options: PromptOptions, profile?: string): Prompter {
     const methods = listPromptMethods(options);
     return {
+        profile,
         ask: async ({ kind, text }) => {
             const question = { kind, text: sanitizeLine(text) };
-            if (kind === "notice") return showNotice(methods, question.text);
+            if (kind === "notice") return showNotice(methods, question.text, profile);
             for (const method of methods) {
                 const result = await askWithMethod(method, question);
                 if (result === undefined) continue;
@@ -38,25 +39,25 @@ export function createPrompter(options: PromptOptions): Prompter {
             }
             // Nobody could be asked. An empty answer selects the default choice.
             if (kind === "choice") return "";
-            throw noTerminalError(`ask for the ${QUESTION_NAMES[kind]}`);
+            throw noTerminalError(`ask for the ${QUESTION_NAMES[kind]}`, profile);
         },
         // Strip control characters, since the line may quote URLs and codes from the identity provider.
         show: (line) => printOnTerminal(sanitizeLine(line)),
     };
 }
 
-function noTerminalError(action: string): SignInFailed {
+function noTerminalError(action: string, profile: string | undefined): SignInFailed {
     return new SignInFailed(
         "noTerminal",
         `Cannot ${action}: there is no terminal, or another program is using it.`,
-        "Run `portcullis credentials login --profile <name>` in a terminal, which saves the session. To be asked in a dialog, add `--askpass <program>` to the profile's `credential_process` (CliProfile: `askpass`), or set PORTCULLIS_ASKPASS.",
+        `${adviseLogin(profile)} To be asked in a dialog, add \`--askpass <program>\` to the profile's \`credential_process\` (CliProfile: \`askpass\`), or set PORTCULLIS_ASKPASS.`,
     );
 }
 
 /** Shows the text through the askpass program until this process exits, as OpenSSH does for a security key. */
-async function showNotice(methods: readonly PromptMethod[], text: string): Promise<string> {
+async function showNotice(methods: readonly PromptMethod[], text: string, profile?: string): Promise<string> {
     const method = methods.find((candidate) => candidate.kind === "program");
-    if (method === undefined) throw noTerminalError(`show the ${QUESTION_NAMES.notice}`);
+    if (method === undefined) throw noTerminalError(`show the ${QUESTION_NAMES.notice}`, profile);
     const env = { ...process.env, SSH_ASKPASS_PROMPT: "none" };
     const child = spawn(resolveProgram(method.path), [text], { stdio: "ignore", env });
     child.unref();

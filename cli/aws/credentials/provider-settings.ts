@@ -3,6 +3,7 @@ import type { IdentityProvider, Prompter } from "../sign-in/identity-provider";
 import { readClientSecret } from "../sign-in/oidc/client-secret";
 import { createIdentityProvider, type ProviderSettings } from "../sign-in/providers";
 import type { NetworkOptions } from "../../../provider/shared/https/agent";
+import { findCallingProfileName } from "./calling-profile";
 import { parseChoice, usageError, type ParsedArgs, type ProviderKind, type ParsedRequest } from "./flags";
 import { createPrompter } from "./prompter";
 import { listPromptMethods } from "./prompt-methods";
@@ -14,7 +15,7 @@ export function setUpSignIn(
     network: NetworkOptions,
 ): { readonly provider: IdentityProvider; readonly prompter: Prompter; readonly isInteractive: boolean } {
     const promptOptions = { environment: process.env, askpass: args.flags.askpass };
-    const prompter = createPrompter(promptOptions);
+    const prompter = createPrompter(promptOptions, findCallingProfileName(args.flags));
     const provider = createIdentityProvider(parseProviderSettings(args, kind, url), network);
     return { prompter, provider, isInteractive: listPromptMethods(promptOptions)[0]?.kind === "terminal" };
 }

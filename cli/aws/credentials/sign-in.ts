@@ -72,8 +72,9 @@ async function withSignInContext<Result>(
 }
 
 /** Wraps the prompter so that the progress indicator pauses during each question or message. */
-function withPausedProgress({ ask, show }: Prompter, { pause, resume }: WaitIndicator): Prompter {
+function withPausedProgress({ profile, ask, show }: Prompter, { pause, resume }: WaitIndicator): Prompter {
     return {
+        profile,
         ask: (question) => {
             pause();
             return ask(question).finally(resume);

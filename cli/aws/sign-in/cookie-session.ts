@@ -35,6 +35,7 @@ export function withSavedCookies(
                 return attempt(undefined, prompter);
             const interaction = { hasOccurred: false };
             const trackingPrompter: Prompter = {
+                ...prompter,
                 ask: (question) => {
                     interaction.hasOccurred = true;
                     return prompter.ask(question);

@@ -1,5 +1,6 @@
 /** Defines the error of a failed AWS sign-in, with a distinct exit code for each reason. */
 import { PortcullisError, type ErrorCode } from "../../../provider/shared/errors";
+import { shellQuote } from "../../../provider/shared/text/shell-quote";
 
 /** The error code and the exit code of `portcullis credentials` for each reason. These codes never change. */
 export const FAILURE_REASONS = {
@@ -60,4 +61,8 @@ export class PromptCancelled extends SignInFailed {
 /** The failure of a silent attempt that would need the user. */
 export function signInExpiredError(): SignInFailed {
     return new SignInFailed("noTerminal", "The saved sign-in has expired.", "Run this again.");
+}
+
+export function adviseLogin(profile: string | undefined): string {
+    return `Run \`portcullis credentials login --profile ${profile === undefined ? "<name>" : shellQuote(profile)}\` in a terminal, which saves the session.`;
 }

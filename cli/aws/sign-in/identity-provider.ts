@@ -26,6 +26,8 @@ export interface Question {
 
 /** Interacts with the user who signs in. It never uses standard output, which is reserved for the credentials. */
 export interface Prompter {
+    /** The AWS profile that the sign-in is for, if it is known. */
+    readonly profile?: string | undefined;
     /** @throws SignInFailed if the user cannot be prompted */
     readonly ask: (question: Question) => Promise<string>;
     /** Shows a line, such as a sign-in URL. Returns false if there is no terminal to show it on. */

@@ -77,3 +77,13 @@ export async function loadApproverKey(
         "Use your own key, or have it added to the policy.",
     );
 }
+
+export function wrongKeyError({ key }: KeyFlags): Error {
+    const flag = key === undefined ? "--pkcs11-uri" : "--key";
+    const problem = `The key in ${key ?? flag} is not your registered key; nothing was signed. The HSMs accept only 2048-bit RSA keys.`;
+    return invalidFlagError(
+        flag,
+        problem,
+        `Set ${flag} to the RSA key that you registered, or are registering.`,
+    );
+}

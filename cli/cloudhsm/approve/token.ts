@@ -32,7 +32,7 @@ import {
     formatOperationWarning,
     listTokenFacts,
 } from "./display";
-import { loadApproverKey, loadSigningContext, type ApproveFlags } from "./flags";
+import { loadApproverKey, loadSigningContext, wrongKeyError, type ApproveFlags } from "./flags";
 import { enforceTokenLimit } from "./token-limit";
 import { refuseExistingOutput, writeOutputFile } from "./output";
 import { CLOCK } from "./record";
@@ -69,7 +69,7 @@ async function signForManifest(
     const manifest = readManifest(await readText(manifestPath, "--manifest"));
     const approvals = await readApprovalFiles(manifestPath);
     const { signer, approver } = await loadApproverKey(flags, context);
-    if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError();
+    if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError(flags);
     throwOnViolations(validateTokenSigning(token, manifest, approvals, approver, context), REFUSAL_MESSAGE);
     const savePolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
     const tally = tallyApprovals(manifest, approvals, context.policy);
@@ -91,7 +91,7 @@ async function signForManifest(
 async function signWithoutManifest(path: string, token: ServiceToken, flags: ApproveFlags): Promise<void> {
     // `true` also allows an unencrypted key file.
     const signer = await openSigner(flags, true);
-    if (!isApproverKey(signer.publicKey)) throw wrongKeyError();
+    if (!isApproverKey(signer.publicKey)) throw wrongKeyError(flags);
     const approver = requireUsername(flags);
     if (getSignerRole(token.service) === "admin") await assertKeyInPolicy(signer, approver, flags);
     const now = new Date();
@@ -126,7 +126,7 @@ async function signAndSave(
 async function signRegistration(path: string, file: RegistrationToken, flags: ApproveFlags): Promise<void> {
     const approver = requireUsername(flags);
     const signer = await openSigner(flags, true);
-    if (!isApproverKey(signer.publicKey)) throw wrongKeyError();
+    if (!isApproverKey(signer.publicKey)) throw wrongKeyError(flags);
     throwOnViolations(validateRegistration(file, approver, flags.accept), REFUSAL_MESSAGE);
     const facts = [
         ["operation", "register your key, so that you can approve operations"],
@@ -184,10 +184,4 @@ function requireUsername({ username: name }: ApproveFlags): string {
     const problem = "Missing --username: a token without a manifest needs your user name in the HSMs.";
     const remedy = "If you know what the token is for, add --username NAME.";
     throw invalidFlagError("--username", problem, remedy);
-}
-
-function wrongKeyError(): Error {
-    const problem =
-        "The signing key is not your registered key; nothing was signed. The HSMs accept only the 2048-bit RSA key that you registered.";
-    return invalidFlagError("--key", problem, "Use your registered key.");
 }

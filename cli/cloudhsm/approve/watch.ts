@@ -8,9 +8,8 @@ import { openExchange } from "../../../provider/cloudhsm/exchange/exchange";
 import { isBucket } from "../../../provider/cloudhsm/exchange/shared-bucket";
 import { policyDigest } from "../../../provider/cloudhsm/quorum/policy";
 import { canSignTokens } from "./signing-check";
-import { invalidFlagError } from "../../shared/files";
 import { signWaitingTokens, type Agent } from "./agent";
-import { loadApproverKey, loadSigningContext, type ApproveFlags } from "./flags";
+import { loadApproverKey, loadSigningContext, wrongKeyError, type ApproveFlags } from "./flags";
 import { createOncePrinter, printMessage } from "./print";
 
 /** Buckets are polled less often, because requests cost money. A token is valid for ten minutes, so 5 s is enough. */
@@ -20,11 +19,7 @@ const POLL_INTERVAL_MS = { folder: 1_000, bucket: 5_000 } as const;
 export async function watchForTokens(location: string, flags: ApproveFlags): Promise<void> {
     const context = await loadSigningContext(flags);
     const { signer, approver } = await loadApproverKey(flags, context);
-    if (!canSignTokens(signer.publicKey, approver, context.policy)) {
-        const problem =
-            "The signing key is not your registered key. The HSMs accept only signatures made with the RSA key that you registered.";
-        throw invalidFlagError("--key", problem, "Use your registered key.");
-    }
+    if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError(flags);
     const signingAgent: Agent = {
         flags,
         signer,

@@ -80,6 +80,8 @@ type Shapes<S extends Service, A extends string> = Sdk<S>[`${A}Command` & keyof 
 
 export interface AwsApi {
     readonly region: string;
+    /** The host to which each service's last call went. */
+    readonly hosts?: Readonly<Partial<Record<Service, string | undefined>>>;
     /** Returns undefined if the object does not exist. @throws PortcullisError on any other failure */
     call<S extends Service, A extends Action<S> & string>(
         service: S,
@@ -102,6 +104,7 @@ const MAX_CONCURRENT_CALLS = 8;
 /** Not a bare "NotFound", which the SDK makes up for any server's 404. */
 const NOT_FOUND_CODE = /^NoSuch(Entity|Bucket)|.NotFound$|NotFoundException$/;
 
+const requestSchema = z.object({ headers: z.object({ host: z.string() }) });
 /** An error for which a server has answered. The SDK gives a `$fault` to those that it could read. */
 const answeredSchema = z.object({
     name: z.string(),
@@ -133,6 +136,7 @@ export function createAwsApi(
     region: string,
     { endpoints, signal, onAnswer, ...config }: AwsOptions = {},
 ): AwsApi {
+    const hosts: Partial<Record<Service, string | undefined>> = {};
     const connect = async (service: Service) => {
         const { client: clientName, isXml, load } = SERVICES[service];
         const [sdk, endpoint] = [await load(), endpoints?.[service]];
@@ -152,6 +156,7 @@ export function createAwsApi(
         // At this step and priority, a middleware runs within the SDK's loop of retries.
         client.middlewareStack.add(
             (next) => async (args) => {
+                hosts[service] = requestSchema.safeParse(args.request).data?.headers.host;
                 const result = await next(args).catch((error: unknown) => {
                     if (answeredSchema.safeParse(error).data?.$fault === "client" || isThrottled(error))
                         onAnswer?.(isThrottled(error));
@@ -169,6 +174,7 @@ export function createAwsApi(
     const senders: Partial<Record<Service, ReturnType<typeof connect>>> = {};
     return {
         region,
+        hosts,
         async call(service: Service, action: string, input: unknown) {
             try {
                 const send = await (senders[service] ??= connect(service));
@@ -176,16 +182,16 @@ export function createAwsApi(
                 // The SDK reads any server's `{}` as "nothing there", and adds only `$metadata`.
                 if (SERVICES[service].isXml || Object.keys(output).length > 1) return output;
             } catch (error) {
-                const failure = explainCallError(`${service}:${action}`, error);
+                const failure = explainCallError(`${service}:${action}`, error, hosts[service]);
                 if (failure instanceof AwsRefusal && NOT_FOUND_CODE.test(failure.awsCode)) return undefined;
                 throw failure;
             }
-            throw foreignAnswerError(`${service}:${action}`);
+            throw foreignAnswerError(`${service}:${action}`, "none of the expected fields", hosts[service]);
         },
     };
 }
 
-function explainCallError(call: string, error: unknown): PortcullisError {
+function explainCallError(call: string, error: unknown, host: string | undefined): PortcullisError {
     if (error instanceof PortcullisError) return error;
     const explanation = explainAwsFailure(error);
     const answer = answeredSchema.safeParse(error).data;
@@ -193,7 +199,7 @@ function explainCallError(call: string, error: unknown): PortcullisError {
         const status = answer.$metadata.httpStatusCode;
         if (answer.$fault !== undefined) return new AwsRefusal(call, answer.Code ?? answer.name, status);
         if (status >= 500) return new AwsRefusal(call, `HTTP ${status}`, status);
-        return foreignAnswerError(status === 200 ? call : `${call} (HTTP ${status})`);
+        return foreignAnswerError(call, `a body in another format (HTTP ${status})`, host);
     }
     const { why, remedy } = explanation ?? {
         why: describeAwsError(error),
@@ -202,11 +208,15 @@ function explainCallError(call: string, error: unknown): PortcullisError {
     return new PortcullisError({ code: "Unreachable", problem: `Cannot call ${call} (${why}).`, remedy });
 }
 
-export function foreignAnswerError(call: string): PortcullisError {
+export function foreignAnswerError(
+    call: string,
+    response = "incomplete data",
+    host = "the server",
+): PortcullisError {
     const remedy = "Check AWS_ENDPOINT_URL, and that no proxy answers in place of AWS.";
     return new PortcullisError({
         code: "ServiceError",
-        problem: `The answer to ${call} is not AWS's.`,
+        problem: `The answer to ${call} is not AWS's: ${host} sent ${response}.`,
         remedy,
     });
 }

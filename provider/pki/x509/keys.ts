@@ -49,6 +49,14 @@ export function isSupportedKey(key: KeyObject): boolean {
     return key.asymmetricKeyType === "rsa" ? modulusLength >= 2048 : detectKeyAlgorithm(key) !== undefined;
 }
 
+function assertSupportedKey(key: KeyObject, property: string | undefined): void {
+    if (isSupportedKey(key)) return;
+    const { modulusLength, namedCurve } = key.asymmetricKeyDetails ?? {};
+    const type = [key.asymmetricKeyType?.toUpperCase(), modulusLength ?? namedCurve].join(" ").trim();
+    const remedy = "Use an RSA key of at least 2048 bits, or an EC key on P-256 or P-384.";
+    throw invalidInput(property, `This type of key is not supported: ${type}.`, remedy);
+}
+
 /**
  * Parses an unencrypted private key in PEM form (PKCS#8, PKCS#1 or SEC 1).
  *
@@ -64,7 +72,7 @@ export function readPrivateKey(pem: string, property?: string): KeyObject {
     }
     const key = parseKeyCached(pem);
     if (key === undefined) throw invalidInput(property, "The text is not a PEM private key.", KEY_REMEDY);
-    if (!isSupportedKey(key)) throw invalidInput(property, "This type of key is not supported.", KEY_REMEDY);
+    assertSupportedKey(key, property);
     return key;
 }
 
@@ -122,7 +130,7 @@ export function decryptPrivateKey(pem: string, passphrase: string, property?: st
             "Give the passphrase that the key was encrypted with.",
         );
     }
-    if (!isSupportedKey(key)) throw invalidInput(property, "This type of key is not supported.", KEY_REMEDY);
+    assertSupportedKey(key, property);
     return exportPkcs8(key);
 }
 

@@ -19,6 +19,14 @@ export const SIGNATURE_DIGESTS: ReadonlyMap<string, string> = new Map([
     ["1.2.840.10045.4.3.4", "sha512"],
 ]);
 
+/** The unsupported signature algorithms that tools commonly use. */
+const UNSUPPORTED_SIGNATURES: Readonly<Partial<Record<string, string>>> = {
+    "1.2.840.113549.1.1.4": "RSA with MD5",
+    "1.2.840.113549.1.1.5": "RSA with SHA-1",
+    "1.2.840.113549.1.1.10": "RSA-PSS",
+    "1.2.840.10045.4.1": "ECDSA with SHA-1",
+};
+
 /**
  * Verifies a CSR and converts it to canonical PEM, so that two texts of the same CSR are equal.
  *
@@ -87,8 +95,8 @@ function parseAndVerify(pem: string, property: string | undefined): ParsedReques
     if (digest === undefined) {
         throw invalidInput(
             property,
-            `The CSR has an unsupported signature algorithm (${request.signatureAlgorithm}).`,
-            "Sign it with ECDSA or RSA (PKCS#1 v1.5), using SHA-256, SHA-384 or SHA-512.",
+            `The CSR has an unsupported signature algorithm (${UNSUPPORTED_SIGNATURES[request.signatureAlgorithm] ?? request.signatureAlgorithm}).`,
+            `It needs ECDSA or RSA (PKCS#1 v1.5) with SHA-256, SHA-384 or SHA-512. ${RECREATE_REMEDY}`,
         );
     }
     if (!hasValidSignature(request, digest)) {

@@ -39,19 +39,19 @@ export function listInstanceTypeWarnings(
     const warnAbout = (affectedTypes: readonly string[], reason: string): readonly string[] =>
         affectedTypes.length === 0
             ? []
-            : [`${nameProperty("instanceTypes")}: ${affectedTypes.join(", ")}: ${reason}`];
+            : [`${nameProperty("instanceTypes")}: Replace ${affectedTypes.join(", ")}. ${reason}`];
     return [
         ...warnAbout(
             findIncompatibleTypes(imageArchitecture, types),
-            `cannot start an image for ${imageArchitecture}, so there are fewer spot pools than the list suggests.`,
+            `The image needs a type for ${imageArchitecture}, so there are fewer spot pools than the list suggests.`,
         ),
         ...warnAbout(
             types.filter((type) => TOO_SMALL_SIZE.test(type)),
-            "too small: a node needs at least 2 GiB of memory, so use size `small` or larger.",
+            "A node needs at least 2 GiB of memory, so use size `small` or larger.",
         ),
         ...warnAbout(
             types.filter((type) => ACCELERATED_FAMILY.test(type)),
-            "priced for accelerators, which a node never uses.",
+            "You would pay for GPUs or other accelerators, which a node never uses. A general-purpose type costs less.",
         ),
     ];
 }

@@ -81,11 +81,14 @@ export function getSearchError(
     const hasTooManyMisses = leader.misses >= MAX_MISSES && elapsedMs - leader.sinceMs >= ELECTION_MS;
     if (!isTimedOut && (hasLeaderStopped || !hasTooManyMisses)) return undefined;
     const isExposed = directFailure === undefined && classifyRoute(leader.address) === "exposed";
-    const notTried = isExposed ? " That address has no TLS, so it needs --allow-plain-http." : "";
+    const notTried = isExposed ? " That address has no TLS." : "";
     const directProblem = directFailure instanceof PortcullisError ? ` ${directFailure.problem}` : notTried;
+    const lastResort = isExposed
+        ? " As a last resort, --allow-plain-http allows the node's own address, but sends the token and the snapshot unencrypted."
+        : "";
     return new SnapshotRefused(
         `Only the active node can save or restore a snapshot, but ${leader.misses} connections to ${address} all reached a standby, and the active node's own address, ${leader.address.slice(0, 200)}, cannot be used from here.${directProblem}`,
-        `${ACTIVE_NODE_REMEDY} If you use a tunnel, point it at the load balancer or the active node. If the address is right, check that the cluster has its quorum and that the balancer sees the active node as healthy.`,
+        `If you use a tunnel, point it at the load balancer or the active node. ${ACTIVE_NODE_REMEDY} If the address is right, check that the cluster has its quorum and that the balancer sees the active node as healthy.${lastResort}`,
         directFailure,
     );
 }

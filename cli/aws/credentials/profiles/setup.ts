@@ -34,7 +34,9 @@ export async function runSetup(args: ParsedArgs): Promise<string> {
     const path = expandHome(findConfigFile(process.env));
     const setup = { ...(await prepareSetup(args)), defaultRegion };
     if (args.flags.profile !== undefined && setup.roles.length > 1)
-        throw usageError("--profile names one profile: choose its role with --role.");
+        throw usageError(
+            `--profile names one profile, but there are several roles: ${setup.roles.map(({ role }) => role).join(", ")}. Give one of these ARNs as --role, or leave out --profile to get a profile for each.`,
+        );
     const profiles = await changeFile(
         path,
         { now: () => new Date(), sleep: setTimeout },

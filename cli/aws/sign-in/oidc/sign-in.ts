@@ -4,7 +4,7 @@ import type { TokenEndpointResponse, TokenEndpointResponseHelpers } from "openid
 };
 import type { NetworkOptions } from "../../../../provider/shared/https/agent";
 import { toShortLine } from "../../../../provider/shared/text/one-line";
-import { SignInFailed, signInExpiredError } from "../failure";
+import { adviseLogin, SignInFailed, signInExpiredError } from "../failure";
 import type { IdentityProvider, Prompter } from "../identity-provider";
 import {
     discoverClient,
@@ -161,7 +161,7 @@ async function runFlow(
             if (finish !== undefined) return await finish();
         }
         if (!prompter.show(`Sign in with your browser: ${address.href}`) && !isOpened)
-            throw cannotPromptError();
+            throw cannotPromptError(prompter);
         const { host, port: boundPort } = loopback.address;
         if (!isOpened) {
             prompter.show(
@@ -195,7 +195,7 @@ async function startDeviceFlow(
     });
     const verificationUrl = device.verification_uri_complete ?? device.verification_uri;
     if (!prompter.show(`Sign in at ${verificationUrl} and compare the code: ${device.user_code}`))
-        throw cannotPromptError();
+        throw cannotPromptError(prompter);
     const codeExpired = AbortSignal.timeout(device.expires_in * 1000);
     const options = { signal: AbortSignal.any([signal, codeExpired]) };
     return () =>
@@ -232,10 +232,10 @@ function otherUserError({ idToken }: Tokens, { issuer, username = "" }: OidcSett
     );
 }
 
-function cannotPromptError(): SignInFailed {
+function cannotPromptError({ profile }: Prompter): SignInFailed {
     return new SignInFailed(
         "noTerminal",
         "Cannot show where to sign in: there is neither a terminal nor a browser.",
-        "Run `portcullis credentials login --profile <name>` in a terminal, which saves the session.",
+        adviseLogin(profile),
     );
 }

@@ -28,7 +28,7 @@ export interface SealFile {
 /**
  * Parses a file with one `seal` block. The file may also contain the seal's `plugin "kms"` block and
  * `plugin_directory`, in any order, and nothing else.
- * @throws PortcullisError `InvalidConfiguration`, which never quotes the file's content
+ * @throws PortcullisError `InvalidConfiguration`, which never quotes a setting's value
  */
 export function parseSealFile(text: string): SealFile {
     const scanner = createScanner(text);
@@ -49,7 +49,11 @@ export function parseSealFile(text: string): SealFile {
     requireAutoUnseal(seal);
     if (plugin === undefined) return { seal };
     if (plugin.type !== seal.type)
-        throw sealFileError("has a plugin block whose type differs from the seal's type");
+        throw invalidSettingError(
+            "--seal-file",
+            `The file in --seal-file has a plugin block whose type differs from the seal's: "${plugin.type}", not "${seal.type}".`,
+            `Copy the block \`plugin "kms" "${seal.type}"\` from the cluster's configuration. If it has none, remove the plugin block.`,
+        );
     const settings = new Map(plugin.settings);
     return {
         seal,

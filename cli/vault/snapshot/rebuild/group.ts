@@ -75,8 +75,8 @@ async function writeProgress(aws: AwsApi, name: string, progress: Progress | und
         await sleep(1_000);
     }
     throw new SnapshotRefused(
-        `The Auto Scaling group's tag ${PROGRESS_TAG} does not have the value that was just written.`,
-        "Make sure that nobody else is rebuilding this cluster or running `pulumi up`, and run again.",
+        `The rebuild stopped, because it cannot record its progress on the Auto Scaling group "${name}": after ${READ_BACK_SECONDS} seconds, the tag ${PROGRESS_TAG} still lacks the value that was just written.`,
+        "If somebody else is rebuilding this cluster or running `pulumi up`, wait for them. Then run the same command again: an interrupted rebuild is safe to resume.",
     );
 }
 

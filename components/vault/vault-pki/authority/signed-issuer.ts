@@ -15,6 +15,7 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withoutDependencies } from "../../../shared/output-dependencies";
 import { withMockFallback } from "../../../shared/mock-fallback";
 import { nameArgument, nameOutput, nameProperty } from "../../../../provider/shared/text/naming";
+import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 
 /** The issuers' CA chains, and a digest of the mount path and certificates that they were chosen for. */
 export interface ChosenChains {
@@ -52,8 +53,10 @@ export function declareSignedIssuer(
     // If the lookup of the chains fails, this guard makes the issuer resource fail with the same error.
     const lookupGuard = new LookupGuard(context.takeover.component);
     const chosenChains = pulumi
-        .all([validated, chainImport.id, issuerImport.id])
-        .apply(([current]) => lookUpChains(backend, current, context, lookupGuard));
+        .all([validated, chainImport.urn, issuerImport.urn, chainImport.id, issuerImport.id])
+        .apply(([current, chainUrn, issuerUrn]) =>
+            lookUpChains(backend, current, [chainUrn, issuerUrn], context, lookupGuard),
+        );
     const chainIds = pulumi
         .all([chosenChains, validated.name])
         .apply(([{ chains }, issuerName]) => chains[issuerName]?.ids ?? []);
@@ -133,6 +136,7 @@ function checkAgainstRequests(
 async function lookUpChains(
     backend: string,
     validated: ValidatedIssuer,
+    importUrns: readonly string[],
     { lookups, lastUpdate, warn }: PkiContext,
     lookupGuard: LookupGuard,
 ): Promise<ChosenChains> {
@@ -143,7 +147,7 @@ async function lookUpChains(
         const chains = chooseChains(storedIssuers, validated);
         if (storedIssuers.length > 0 && chains[validated.name] === undefined)
             warn(
-                `The mount "${backend}" lacks a certificate of ${nameArgument("signed")}, for example after a restore. Import the certificates again: run \`pulumi up\` with \`--replace\` for each of the two SecretBackendIntermediateSetSigned resources.`,
+                `The mount "${backend}" lacks a certificate of ${nameArgument("signed")}, for example after a restore. Import the certificates again: run \`pulumi up ${importUrns.map((urn) => `--replace ${shellQuote(urn)}`).join(" ")}\`.`,
             );
         return { digest, chains };
     } catch (error) {

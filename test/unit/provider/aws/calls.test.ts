@@ -31,3 +31,10 @@ test("an answer has a size limit, in XML and in JSON", async () => {
     await expect(getRole()).rejects.toThrow("is larger than");
     await expect(connect().call("kms", "DescribeKey", { KeyId: "any" })).rejects.toThrow("is larger than");
 });
+
+test("an answer that is not AWS's names its sender and its status", async () => {
+    aws.respond = () => ({ status: 403, body: "<html>Blocked</html>" });
+    await expect(connect().call("cloudhsm", "DescribeClusters", {})).rejects.toThrow(
+        `${new URL(aws.url).host} sent a body in another format (HTTP 403).`,
+    );
+});

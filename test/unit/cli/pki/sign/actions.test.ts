@@ -185,7 +185,7 @@ describe("sign csr", () => {
         ["cannot be written", { out: "no/new.pem" }],
         ["does not match the certificate of --ca", { key: "root.key" }],
         ["does not contain an encrypted PEM private key", { key: "plain.key" }],
-        ["type of key is not supported", { key: "ed25519.key" }],
+        ["type of key is not supported: ED25519. Use an RSA", { key: "ed25519.key" }],
         ["does not decrypt", { passphraseVariable: "SHORT" }],
         ['"UNSET" is not set', { passphraseVariable: "UNSET" }],
         ["Missing key", { key: undefined }],

@@ -14,8 +14,10 @@ import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { runAction } from "../../../../../../cli/aws/credentials/actions";
-import { parseFlags } from "../../../../../../cli/aws/credentials/flags";
+import { parseProfileCommand } from "../../../../../../cli/aws/credentials/calling-profile";
+import { buildRequest, parseFlags } from "../../../../../../cli/aws/credentials/flags";
 import { locateConsole } from "../../../../../../cli/aws/credentials/profiles/console";
+import { setUpSignIn } from "../../../../../../cli/aws/credentials/provider-settings";
 import { readProfiles } from "../../../../../../provider/shared/aws-profiles";
 import { addRoles } from "../../../../../support/aws/sign-in/many-roles";
 import { ROLE, signInScene, type SignInScene } from "../../../../../support/aws/sign-in/sign-in-scene";
@@ -53,6 +55,14 @@ const run = (...words: string[]) => runAction(parseFlags(words));
 const runWithProvider = (...words: string[]) => run(...scene.args.slice(1), "--cache=file", ...words);
 const setUp = (...words: string[]) => runWithProvider("setup", ...words);
 const readConfig = () => readFileSync(config, "utf8");
+
+test("a sign-in that cannot ask names the profile to log in to", async () => {
+    await setUp("--role", ROLE, "--profile=work");
+    for (const name of ["PORTCULLIS_ASKPASS", "SSH_ASKPASS"]) aws.setVariable(name, undefined);
+    const args = parseProfileCommand(readProfiles().get("work")?.credential_process) ?? parseFlags([]);
+    const { prompter } = setUpSignIn(args, buildRequest(args, undefined), {});
+    await expect(prompter.ask({ kind: "notice", text: "42" })).rejects.toThrow("login --profile work`");
+});
 
 describe("setup", () => {
     test("names no argument of CliProfile if the file cannot be used", async () => {
