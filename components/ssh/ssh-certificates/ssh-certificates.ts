@@ -47,7 +47,7 @@ export interface VaultSigning {
  * without affecting logins, until the new CA is verified on the workers. With KMS, it is verified by a test
  * login. With Vault, it is verified by checking that sshd uses the file of trusted CAs, and that the file lists it.
  *
- * Workers need the SSM agent and OpenSSH 8.2 or newer. With KMS, they must allow the test logins on sshd's port.
+ * Workers need the SSM agent and OpenSSH. With KMS, they must allow the test logins on sshd's port.
  * `destroy` removes the CAs from the workers, so make sure that you can log in some other way.
  */
 export class SshCertificates extends GateComponent {

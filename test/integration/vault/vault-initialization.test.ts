@@ -136,7 +136,7 @@ describe("VaultInitialization on OpenBao", function () {
             assert.equal((await creating).state.condition, "ready");
             assert.match(
                 told.join(),
-                /^No answer from https:\S+ yet\. .* waiting for up to 10 minutes\. If you need a tunnel, open it now\. .* in \S*docs\/operate\/vault\.md\.$/,
+                /^No answer from https:\S+ yet\. .* waiting for up to 10 minutes\. If you need a tunnel, open it now\. .* in \S*vault-troubleshooting\.md\.$/,
             );
         } finally {
             balancer.close();

@@ -174,7 +174,8 @@ describe("a change of recovery shares", function () {
             if (!isWrite || --writesLeft !== 0) return undefined;
             return (_answer, outgoing) => void outgoing.writeHead(400).end();
         });
-        for (const write of [1, 2, 3, 4, 5]) {
+        // The first two writes record the update of the configuration, which leaves nothing to save if it fails.
+        for (const write of [1, 2, 3, 4, 5, 6, 7]) {
             declare([0, 1, 2], { address: gate.url, shareGeneration: write + 1 });
             await completeChange(async () => {
                 writesLeft = write;
@@ -182,7 +183,8 @@ describe("a change of recovery shares", function () {
                 const result = await vaultInitialization
                     .update("", state, inputs, context())
                     .catch((error: unknown) => error);
-                assert.equal(result instanceof PartialFailure, writesLeft <= 0);
+                assert.equal(result instanceof Error, writesLeft <= 0);
+                assert.equal(result instanceof PartialFailure, write > 2 && writesLeft <= 0);
                 writesLeft = 0;
                 await up();
             });
@@ -190,7 +192,7 @@ describe("a change of recovery shares", function () {
         }
 
         // With the same holders, only the stored key tells a dropped attempt from a verified one.
-        declare([0, 1, 2], { shareGeneration: 7 });
+        declare([0, 1, 2], { shareGeneration: 9 });
         await up();
         await consent();
         await up();

@@ -123,6 +123,8 @@ const CREATORS: Readonly<Record<string, Create>> = {
             StatementId: permission.statementId,
             Action: permission.action,
             Principal: permission.principal,
+            SourceArn: permission.sourceArn,
+            SourceAccount: permission.sourceAccount,
         }),
     RolePolicy: ({ role, name, policy }, call) =>
         call("iam", "put_role_policy", { RoleName: role, PolicyName: name, PolicyDocument: policy }),
