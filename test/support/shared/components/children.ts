@@ -59,10 +59,12 @@ export async function childrenWith(
                 // The mock's inputs are a bag of plain values.
                 const bag = given as Record<string, unknown>;
                 inputs.set(name, bag);
-                return {
-                    id: `${name}-id`,
-                    state: { ...bag, ...(typeof outputs === "function" ? outputs({ name, type }) : outputs) },
-                };
+                // Pulumi's mocks cannot send back a secret without a value, as one from an unanswered lookup.
+                const kept = Object.entries(bag).filter(
+                    ([, value]) => !isSecret(value) || (value as Bag).value !== undefined,
+                );
+                const computed = typeof outputs === "function" ? outputs({ name, type }) : outputs;
+                return { id: `${name}-id`, state: { ...Object.fromEntries(kept), ...computed } };
             },
             call: ({ token, inputs: given }) => {
                 onCall({ token, inputs: given as unknown });
