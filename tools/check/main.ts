@@ -112,8 +112,10 @@ async function runRehearsalPart(part: Plan): Promise<Counts> {
 
 async function buildPackage({ tests }: Plan): Promise<Counts> {
     if (tests.length === 0) return countFailures();
-    // The type declarations take longer than the rest, and only the tests of packaging and pages read them.
-    const needsTypes = tests.some((path) => /^test\/(integration|rehearsal)\/shared\//.test(path));
+    // The type declarations take longer than the rest, and only the tests of packaging, pages and policy packs read them.
+    const needsTypes = tests.some((path) =>
+        /^test\/(integration\/shared|rehearsal\/(shared|fleet))\//.test(path),
+    );
     return runCommand("build", ["node", "tools/build.mjs", ...(needsTypes ? [] : ["--quiet"])]);
 }
 
