@@ -1,4 +1,4 @@
-/** Creates the EventBridge rules with which components notify an SNS topic, and their roles (docs/adr/0047). */
+/** Creates the EventBridge rules with which components notify an SNS topic, and their roles (docs/adr/0069). */
 import * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type AlarmContext } from "./cloudwatch";
 import { policyDocument, viaServiceCondition, type ArnScope, type PolicyDocument } from "./iam/policies";

@@ -1,4 +1,4 @@
-/** Defines what a VaultCluster stores about the age of its nodes' image, for `portcullis status` (docs/adr/0044). */
+/** Defines what a VaultCluster stores about the age of its nodes' image, for `portcullis status` (docs/adr/0070). */
 import { z } from "zod";
 
 export const imageAgeSchema = z.object({

@@ -1,4 +1,4 @@
-"""Publishes whether the cluster serves requests, and how full this node's disk is (docs/adr/0047).
+"""Publishes whether the cluster serves requests, and how full this node's disk is (docs/adr/0069).
 
 Only alarms read these metrics. In tests, PORTCULLIS_DISK replaces the folders that are measured.
 """

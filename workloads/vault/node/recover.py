@@ -212,7 +212,7 @@ def save():
 
 
 def lead():
-    """Makes this node the only member, keeping its data. Survivors with differing lists would form two clusters."""
+    """Makes this node the cluster's only member, and thus its leader, keeping the node's data."""
     with stopped_and_saved() as peer:
         # Delete the file and create it exclusively: the server's user could have put a symlink there.
         peers = DATA + "/raft/peers.json"

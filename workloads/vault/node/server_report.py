@@ -1,4 +1,4 @@
-"""Says in one line whether this node serves, and if not, why. The agent writes it to the console (docs/adr/0008)."""
+"""Says in one line whether this node serves, and if not, why. The agent writes it to the console (docs/adr/0070)."""
 from __future__ import annotations
 
 import ssl

@@ -1,4 +1,4 @@
-/** Lets the nodes publish the metrics of workloads/vault/node/metrics.py, and creates their alarms (docs/adr/0047). */
+/** Lets the nodes publish the metrics of workloads/vault/node/metrics.py, and creates their alarms (docs/adr/0069). */
 import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";

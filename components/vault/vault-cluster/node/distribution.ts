@@ -1,7 +1,7 @@
 /** Defines what adapts a stock Ubuntu to a Vault node. An image without apt or rsyslog boots all the same. */
 
 export const DISTRIBUTION_FILES = [
-    // Only a new image patches a node (docs/adr/0044). This file holds until the timers are masked, late in the boot.
+    // Only a new image patches a node (docs/adr/0070). This file holds until the timers are masked, late in the boot.
     {
         path: "/etc/apt/apt.conf.d/99portcullis",
         mode: "0644",
