@@ -6,6 +6,7 @@ import type {
     RegisterResourceRequest,
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
+import { formatUrn } from "../../provider/engine/classes/engine";
 import { parseResourceName } from "../../provider/engine/state/exported-state";
 import { OWNER_LOOKUP_ID } from "../../provider/engine/engine-names";
 import { findHoldings } from "../../provider/engine/state/stack-export";
@@ -166,13 +167,6 @@ function listAliases(request: RegisterResourceRequest, formerUrns: ReadonlyMap<s
         );
     });
     return [...own, ...formatUrns(parent, type, name)];
-}
-
-function formatUrn(parent: string, type: string, name: string): string {
-    const root = pulumi.runtime.rootPulumiStackTypeName;
-    const parentTypes = parent.split("::")[2] ?? root;
-    const types = parentTypes === root ? type : `${parentTypes}$${type}`;
-    return `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::${types}::${name}`;
 }
 
 function fromWire(properties: WireProperties): Properties {

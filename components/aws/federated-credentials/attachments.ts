@@ -173,7 +173,7 @@ export function addDocuments(
 }
 
 /** An unknown output leaves the record open in a preview, for a saved plan. An update must still write the record. */
-function toDocumentInput(policy: StackPolicy | undefined): unknown {
+export function toDocumentInput(policy: StackPolicy | undefined): unknown {
     if (policy?.document === UNKNOWN)
         return pulumi.runtime.isDryRun() ? pulumi.output(pulumi.unknown) : UNKNOWN;
     return policy?.isSecret === true ? pulumi.secret(policy.document) : policy?.document;

@@ -12,14 +12,8 @@ import { warn } from "../../shared/warn";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
-import { createPolicyReader, mayBeStackPolicy } from "../../shared/state/stack-policies";
-import {
-    addDocuments,
-    findPolicyDrift,
-    recordDocuments,
-    listAttached,
-    listRecordedPolicies,
-} from "./attachments";
+import type { PolicyReader, StackPolicy } from "../../shared/state/stack-policies";
+import { addDocuments, findPolicyDrift, recordDocuments, listAttached } from "./attachments";
 import { listClosedRoles, listSamlRoles } from "./access";
 import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
@@ -43,6 +37,7 @@ import {
     type PolicyInputs,
 } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
+import { findStrandedDeployers } from "./stranded-roles";
 import { selectTrust, type PartlyKnownTrust } from "./trust";
 import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 
@@ -137,7 +132,7 @@ export function declareSignIn(
     args: FederationSettings,
     lookup: RoleLookup,
     adopted: Promise<AdoptedRoles>,
-    dependsOn: pulumi.ResourceOptions["dependsOn"],
+    reader: PolicyReader,
 ): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> {
     const { name } = context;
     const { saml } = args;
@@ -152,13 +147,12 @@ export function declareSignIn(
     const inputs = { ...documents, trust: selectTrust(args) };
     let existing: Existing;
     let deletions: readonly Removal[];
+    let deployed: readonly [readonly DeployedChild[], readonly StackPolicy[]];
     const earlierChecks = checkArguments(context, args, inputs, lookup).then(async (found) => {
         existing = found;
         ({ deletions } = await adopted);
+        deployed = await Promise.all([context.readChildren(), reader.listStored()]);
     });
-    const reader = createPolicyReader(context, dependsOn, async () =>
-        listRecordedPolicies(await context.readChildren()),
-    );
     const rights = roles.map(
         (role) => [role.name, orDeployedPolicies(context, role.name, selectPolicies(role, args))] as const,
     );
@@ -184,15 +178,10 @@ export function declareSignIn(
                 await reader.listStored(),
                 await documented.listPolicies(),
             ),
-        listUnheld: async (children, areRightsKnown) => [
-            ...(await reader.listStored())
+        listUnheld: async (children) =>
+            (await reader.listStored())
                 .filter((policy) => listAttached(children).some(({ arn }) => arn === policy.arn))
                 .map(({ urn }) => `the policy "${parseUrn(urn).name}"`),
-            // A role cannot wait for the rights, because a policy may name it.
-            ...rights
-                .filter(([, { boundary }]) => areRightsKnown && mayBeStackPolicy(boundary))
-                .map(([role]) => `the boundary of the role "${role}"`),
-        ],
         listPeople: listSamlRoles,
         peopleFix: `keep the role's old name in ${nameArgument("formerNames")}, and its old session names or source identities beside the new ones, until people have signed in with those. For another ${nameArgument("path")}, or a first source identity, add a role with another name`,
         listOpenings: (change, { children, isOutdated }) => [
@@ -244,6 +233,7 @@ export function declareSignIn(
         listRemovals: (values, policies) => [
             ...listRemovals(readDeclared(name, args, values), existing, policies),
             ...deletions,
+            ...findStrandedDeployers(...deployed, policies),
         ],
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);

@@ -5,8 +5,7 @@ import { fetchProvider, listDeclared, toProvider } from "../../../provider/engin
 import { compareGates, losesEverybody } from "../../../provider/shared/access/compare";
 import type { Deployer } from "../../../provider/shared/access/deployer";
 import { readCondition, type Entry } from "../../../provider/shared/access/gate";
-import { matchesAny } from "../../../provider/shared/access/patterns";
-import { isStatement, type Right } from "../../../provider/shared/access/rights";
+import { allowsAction } from "../../../provider/shared/access/rights";
 import { passesUnconfirmed } from "../../../provider/shared/access/review";
 import type { Answer, DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
@@ -34,15 +33,10 @@ const ROLE: Deployer = {
  */
 export function mayLeadTo({ conditions, role, hasAllRights }: Entry, trustPolicy = ""): boolean {
     const name = readCondition(conditions.role) ?? "";
-    const assumesRoles = (right: Right): boolean =>
-        isStatement(right) &&
-        matchesAny(
-            right.actions.map((action) => action.toLowerCase()),
-            "sts:assumerole",
-        );
     return (
         [...trustPolicy.matchAll(/:role\/(?:[^"]*\/)?([^"/]+)"/g)].some(([, named]) => named === name) ||
-        (hasAllRights !== true && role?.rights?.some(assumesRoles) === true)
+        (hasAllRights !== true &&
+            role?.rights?.some((right) => allowsAction(right, "sts:AssumeRole")) === true)
     );
 }
 

@@ -8,7 +8,10 @@ import { warn } from "../../shared/warn";
 import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import { declareSignIn } from "./changes";
-import type { FederationContext } from "./context";
+import { FEDERATION_TYPE, type FederationContext } from "./context";
+import { reviewEarlyWrites } from "./early-writes";
+import { listRecordedPolicies } from "./attachments";
+import { createPolicyReader } from "../../shared/state/stack-policies";
 import { createRoleLookup } from "./deployer";
 import { refuseTakenProvider } from "./adoption/existing";
 import { findAdoptedRoles } from "./leaving-roles";
@@ -60,21 +63,25 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         args: FederatedCredentialsArgs & { roles: Record<RoleName, FederatedRoleArgs> },
         opts?: pulumi.ComponentResourceOptions,
     ) {
-        super({ type: "portcullis:index:FederatedCredentials", retainWarning: RETAIN_WARNING }, name, opts);
+        super({ type: FEDERATION_TYPE, retainWarning: RETAIN_WARNING }, name, opts);
         const given: FederatedCredentialsArgs = args;
         const settings = this.parseArgs(given, createFederationSchema(name, given));
         const checkContext = this.createChildContext(settings);
         const guard = explainProtocolSwitch(checkContext, settings.oidc === undefined ? "saml" : "oidc");
         const deployer = createRoleLookup(checkContext, () => provider, this);
         const adopted = checkContext.guard(() => findAdoptedRoles(checkContext, settings));
+        const reader = createPolicyReader(checkContext, opts?.dependsOn, async () =>
+            listRecordedPolicies(await checkContext.readChildren()),
+        );
         const passed = this.startAccessCheck(
             { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings, deployer, adopted, opts?.dependsOn), deployer },
+            { ...declareSignIn(checkContext, settings, deployer, adopted, reader), deployer },
         );
         const context: FederationContext = {
             ...checkContext,
             gate: createInputGate(passed),
             policyGate: createInputGate(passed.then(({ rightsPassed }) => rightsPassed)),
+            holdBoundary: reviewEarlyWrites(checkContext, settings, reader, passed),
             expectGrants: this.expectGrants.bind(this),
         };
         const providerPassed = Promise.race([passed, deployer.childReleased]);

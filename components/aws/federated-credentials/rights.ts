@@ -33,7 +33,10 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { StackPolicy } from "../../shared/state/stack-policies";
 import type { RoleSettings } from "./schema";
 
-type Rights = Pick<Entry, "hasAllRights" | "isSecret"> & { readonly role: Role };
+export type Rights = Pick<Entry, "hasAllRights" | "isSecret"> & { readonly role: Role };
+
+/** Policies of the stack. Of several with one ARN, the last counts. */
+export type Documents = readonly { readonly arn: unknown; readonly document: unknown }[];
 
 export interface PolicyInputs {
     readonly managed: RoleSettings["managedPolicies"];
@@ -105,9 +108,7 @@ export function orDeployedPolicies(
             const child = children.find(
                 (each) => each.suffix.replace(/#\d+$/, "") === suffix && each.outputs[output],
             );
-            if (!hasUnknown(all) || child === undefined) return input;
-            const value = child.outputs[output];
-            return child.secretNames?.includes(output) === true ? pulumi.secret(value) : value;
+            return hasUnknown(all) && child !== undefined ? toInput(child, output) : input;
         });
         // The cast is safe: each policy is an `Input`, which may be a promise of a string.
         return chosen as T;
@@ -124,7 +125,6 @@ export function orDeployedPolicies(
 
 /** @param policies the `PolicyInputs` of a role, with `UNKNOWN` for what is unknown or secret */
 export function describeRights(policies: unknown, adoptedBoundary?: unknown): Rights {
-    const toObject = (value: unknown) => (isObject(value) ? value : {});
     const { managed, inline, boundary = adoptedBoundary, documents, paths } = toObject(policies);
     const { role: path = "", boundary: boundaryPath = "" } = toObject(paths);
     const { managed: managedDocuments, boundary: boundaryDocument } = toObject(documents);
@@ -149,6 +149,18 @@ export function describeRights(policies: unknown, adoptedBoundary?: unknown): Ri
             ? []
             : describeBoundary(boundary, boundaryDocument, String(boundaryPath))),
     ]);
+}
+
+/** @param policies as for `describeRights` */
+export function listDocuments(policies: unknown): Documents {
+    const { managed, documents } = toObject(policies);
+    return Object.entries(toObject(toObject(documents).managed)).flatMap(([label, document]) =>
+        document === undefined ? [] : { arn: toObject(managed)[label], document },
+    );
+}
+
+function toObject(value: unknown): Readonly<Record<string, unknown>> {
+    return isObject(value) ? value : {};
 }
 
 function toRights(permissions: readonly Permission[]): Rights {
@@ -312,27 +324,54 @@ export function addDeployedRights(
         role: string,
     ) => (Record<"managed" | "inline", unknown[]> & { boundary: unknown }) | undefined,
 ): Gate[] {
-    return withRights(spellOutProvisos(gates, children), (role) => {
-        // The children may include those that the program has added.
-        const own = children.filter(({ urn, type, suffix, outputs }) =>
-            type === ROLE_TYPE
-                ? suffix === role
-                : outputs.role === role && suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`),
-        );
-        const read = (output: string, more: unknown[] = []): Record<string, unknown> =>
-            Object.fromEntries([...own.flatMap(({ outputs }) => outputs[output] ?? []), ...more].entries());
-        const adopted = readAdopted?.(role);
-        const boundary = adopted ? adopted.boundary : read("permissionsBoundary")[0];
-        const isSecret = own.some(({ secretNames = [] }) =>
-            secretNames.some((output) => ["policyArn", "policy", "permissionsBoundary"].includes(output)),
-        );
-        return {
-            ...describeRights({
-                managed: read("policyArn", adopted?.managed),
-                inline: read("policy", adopted?.inline),
-                boundary,
-            }),
-            ...(isSecret && { isSecret }),
-        };
-    });
+    return withRights(spellOutProvisos(gates, children), (role) =>
+        describeDeployedRights(children, role, [], readAdopted?.(role)),
+    );
+}
+
+/** @param other policies besides the deployed ones, and a boundary in place of the deployed one */
+export function describeDeployedRights(
+    children: readonly DeployedChild[],
+    role: string,
+    documents: Documents,
+    other: Partial<Record<"managed" | "inline", unknown[]> & { boundary: unknown }> = {},
+): Rights {
+    const own = filterOwn(children, role);
+    const read = (output: string, more: unknown[] = []): Record<string, unknown> =>
+        Object.fromEntries([...own.flatMap(({ outputs }) => outputs[output] ?? []), ...more].entries());
+    const [managed, inline] = [read("policyArn", other.managed), read("policy", other.inline)];
+    const boundary = "boundary" in other ? other.boundary : read("permissionsBoundary")[0];
+    const find = (wanted: unknown): unknown => documents.findLast(({ arn }) => arn === wanted)?.document;
+    const found = { managed: mapValues(managed, find), boundary: find(boundary) };
+    const isSecret = own.some(({ secretNames = [] }) =>
+        secretNames.some((output) => ["policyArn", "policy", "permissionsBoundary"].includes(output)),
+    );
+    return {
+        ...describeRights({ managed, inline, boundary, documents: found }),
+        ...(isSecret && { isSecret }),
+    };
+}
+
+/** Returns one output of a role and its policies, as inputs that keep their secrecy. */
+export function listDeployedInputs(
+    children: readonly DeployedChild[],
+    role: string,
+    output: string,
+): unknown[] {
+    return filterOwn(children, role).flatMap((child) =>
+        child.outputs[output] ? toInput(child, output) : [],
+    );
+}
+
+function toInput({ outputs, secretNames = [] }: DeployedChild, output: string): unknown {
+    return secretNames.includes(output) ? pulumi.secret(outputs[output]) : outputs[output];
+}
+
+/** Leaves out the children that the program has added. */
+function filterOwn(children: readonly DeployedChild[], role: string): readonly DeployedChild[] {
+    return children.filter(({ urn, type, suffix, outputs }) =>
+        type === ROLE_TYPE
+            ? suffix === role
+            : outputs.role === role && suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`),
+    );
 }

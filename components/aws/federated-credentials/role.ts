@@ -3,7 +3,7 @@ import type { Role } from "@pulumi/aws/iam/role";
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { GrantOrder } from "../../shared/completion";
-import type { Children } from "../../shared/chain";
+import { waitForCheck, type Children } from "../../shared/chain";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { attachManagedPolicies, listAttached, type PolicyOwner } from "./attachments";
 import { aws } from "./aws";
@@ -71,7 +71,9 @@ export function declareRole(
             ...(path !== undefined && { path }),
             permissionsBoundary: selectBoundary(args, common),
         },
-        args.adopt ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING, ...kept } : {},
+        args.adopt
+            ? { import: roleName, ignoreChanges: IGNORED_WHILE_ADOPTING, ...kept }
+            : { dependsOn: waitForCheck(context.holdBoundary(roleName), undefined) },
     );
     // An output or a policy of the stack may turn out to be a denial, which leaves the role without rights.
     const isReadLate =

@@ -43,7 +43,12 @@ import type { GrantWrites } from "../drift/writes";
 
 export interface AccessCheck {
     /** Resolves once the change has passed. `rightsPassed` also waits for the rights that are outputs. */
-    readonly passed: Promise<{ readonly isConfirmed: boolean; readonly rightsPassed: Promise<unknown> }>;
+    readonly passed: Promise<{
+        readonly isConfirmed: boolean;
+        readonly rightsPassed: Promise<unknown>;
+        /** Refuses a lock-out by these rights, which stand in for outputs that wait for it. It prints no table. */
+        readonly reviewRights: (rights: object, outcome: string) => Promise<unknown>;
+    }>;
     /** Also returns the outputs that the component stores for the next check. */
     readonly record: (completion: Completion) => {
         readonly record: pulumi.CustomResource;
@@ -79,7 +84,7 @@ export function checkAccess<Inputs extends object, Rights extends object>(
 ): AccessCheck {
     const attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
     const decideAndStore = async (facts: Facts, deployers: Attempt["deployers"]): Promise<Decision> => {
-        const outcome = (await describeUnheld(declaration, facts, false)) ?? facts.change.outcome;
+        const outcome = (await describeUnheld(declaration, facts)) ?? facts.change.outcome;
         const change = { ...facts.change, outcome };
         const decision = decideChange({ ...facts, change }, await grants.listNames(), declaration);
         attempt?.store({ ...decision.attempt, deployers }, facts.isKnown);
@@ -161,10 +166,19 @@ export function checkAccess<Inputs extends object, Rights extends object>(
             isIdle && before.drift.length > 0 && !isStored,
         );
     };
-    const passed = decided.then(({ isConfirmed }) => {
+    const passed = decided.then((decision) => {
         // Not earlier: the verdict may itself wait for the write of an identity provider (docs/adr/0074).
         if (!pulumi.runtime.isDryRun()) writes.beforeUpdate = reviewBeforeWrite;
-        return { isConfirmed, rightsPassed: result };
+        const settings = {
+            ...decision.settings,
+            all: decision.settings.early,
+            toRecord: Promise.resolve({}),
+        };
+        const reviewRights = (rights: object, outcome: string) =>
+            context.guard(() =>
+                reviewChange(context, { rights, described: [] }, { ...decision, settings }, outcome),
+            );
+        return { isConfirmed: decision.isConfirmed, rightsPassed: result, reviewRights };
     });
     const lastApplied = lastOutputs.then(({ appliedInputs }) => appliedInputs);
     // Avoid an unhandled rejection: the resources that wait for the check report its failure.
@@ -221,11 +235,10 @@ export function checkAccess<Inputs extends object, Rights extends object>(
 async function describeUnheld(
     { listUnheld }: Pick<AccessDeclaration<object>, "listUnheld">,
     { change, stored }: Pick<Facts, "change" | "stored">,
-    areRightsKnown: boolean,
 ): Promise<string | undefined> {
-    const names = change.isUpdate === true ? await listUnheld?.(stored.children, areRightsKnown) : undefined;
+    const names = change.isUpdate === true ? await listUnheld?.(stored.children) : undefined;
     if (!names?.length) return undefined;
-    return `Pulumi may already have changed ${joinNames(names)}, which this check cannot hold back. To undo that, deploy the previous program`;
+    return `Pulumi may already have changed ${joinNames(names)}. To undo that, deploy the previous program`;
 }
 
 /** Throws the refusal of a lock-out. Otherwise returns what to store. It has no I/O. */
@@ -268,9 +281,9 @@ async function decideAgain<Inputs extends object, Rights extends object>(
  * Waits for the rights and the settings, and reviews the whole change.
  * @param outcome what a refusal in an update says has changed
  */
-async function reviewChange<Inputs extends object, Rights extends object>(
+async function reviewChange(
     context: AccessContext,
-    declaration: AccessDeclaration<Inputs, Rights>,
+    declaration: Pick<AccessDeclaration<object>, "rights" | "listUnheld" | "described" | "findWarning">,
     { before, change, stored, describe, settings, openings, attempt, isConfirmed }: Decision,
     outcome = "Its policies are unchanged",
 ): Promise<Review> {
@@ -284,7 +297,7 @@ async function reviewChange<Inputs extends object, Rights extends object>(
     const description = describe(rights);
     const planned = (description.secretAccess ?? description.access).gates;
     const unsettled = subtractGates(change.unsettled ?? [], change.planned);
-    const unheld = await describeUnheld(declaration, { change, stored }, true);
+    const unheld = await describeUnheld(declaration, { change, stored });
     const { changes, results, refusal } = reviewAccess({
         ...change,
         planned,

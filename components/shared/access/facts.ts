@@ -42,10 +42,7 @@ export interface AccessDeclaration<Inputs extends object, Rights extends object 
      * Names what decides access and does not wait for a review, so that an update may change it before a refusal.
      * Default: nothing.
      */
-    readonly listUnheld?: (
-        children: readonly DeployedChild[],
-        areRightsKnown: boolean,
-    ) => Promise<readonly string[]>;
+    readonly listUnheld?: (children: readonly DeployedChild[]) => Promise<readonly string[]>;
     /** Tells how Pulumi itself gets in. Default: the component cannot know. */
     readonly deployer?: DeployerLookup;
     /** Lists the other arguments that can give more, or that clients rely on. */

@@ -28,7 +28,7 @@ export function createRole(
     { name, parent, tags }: Omit<ComponentContext, "protection">,
     suffix: string,
     { trustPolicy, permissionsBoundary, extraTag, ...settings }: RoleSpec,
-    opts: Pick<pulumi.CustomResourceOptions, "import" | "ignoreChanges" | "deletedWith"> = {},
+    opts: Pick<pulumi.CustomResourceOptions, "import" | "ignoreChanges" | "deletedWith" | "dependsOn"> = {},
 ): Role {
     return new (aws("iam/role").Role)(
         `${name}-${suffix}`,

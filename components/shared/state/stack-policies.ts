@@ -1,10 +1,15 @@
 /** Finds the documents of the managed policies that the stack declares, by the inputs that name them (docs/adr/0089). */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../../provider/engine/classes/engine";
+import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
+import { canRunProviders, formatUrn } from "../../../provider/engine/classes/engine";
 import { listDeclared } from "../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
-import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
+import {
+    parseOutputs,
+    type DeployedResource,
+    type StoredOutputs,
+} from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
@@ -12,12 +17,13 @@ import { fromEngine } from "../../../provider/engine/unknown-sentinels";
 import { AWS_POLICY } from "../../../provider/shared/iam/arn";
 import { valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
+import { digestValues } from "../drift/grant-values";
 import { findDependencies } from "../output-dependencies";
 import type { DeploymentReader } from "./last-deployment";
 import { readRegisteredOutputs } from "./read-state";
 
 /** The names of each type's outputs. */
-const POLICY_TYPES = new Map([
+export const POLICY_TYPES = new Map([
     ["aws:iam/policy:Policy", { arn: "arn", name: "name", document: "policy" }],
     [
         "aws-native:iam:ManagedPolicy",
@@ -43,6 +49,8 @@ export interface PolicyReader {
     readonly listStored: () => Promise<readonly StackPolicy[]>;
     /** Lists the deployed policies with these ARNs that the stack declares. */
     readonly listDeployed: (isWanted: (arn: string) => boolean) => Promise<readonly StackPolicy[]>;
+    /** Lists the policies of this run that the input names, including those that it only reads. */
+    readonly findRegistered: (arn: unknown) => Promise<readonly StackPolicy[]>;
     /** Returns the policy that each input names as this run leaves it, or undefined for one from elsewhere. */
     readonly findPlanned: (arns: readonly unknown[]) => Promise<readonly (StackPolicy | undefined)[]>;
 }
@@ -74,9 +82,7 @@ export function createPolicyReader(
         return readPolicies([...earlier, ...[all].flat().filter((each) => pulumi.Resource.isInstance(each))]);
     };
     const listStored = async (): Promise<StackPolicy[]> =>
-        (await Promise.all([...POLICY_TYPES.keys()].map(readResources)))
-            .flat()
-            .map((resource) => parsePolicy(resource.urn, resource));
+        listPolicies((await Promise.all([...POLICY_TYPES.keys()].map(readResources))).flat());
 
     // A lookup is a resource, which a second review of the change must not declare again.
     const lookups = new Map<string, ReturnType<typeof lookUpHoldings>>();
@@ -119,6 +125,7 @@ export function createPolicyReader(
 
     return {
         listStored,
+        findRegistered: async (arn) => (await listCandidates(arn)).registered,
         listDeployed: async (isWanted) =>
             selectDeclared(
                 (await listStored()).filter(({ arn }) => arn !== undefined && isWanted(arn)),
@@ -137,6 +144,25 @@ export function createPolicyReader(
             return Promise.all(found);
         },
     };
+}
+
+export function listPolicies(resources: readonly DeployedResource[]): StackPolicy[] {
+    return resources.filter(({ type }) => POLICY_TYPES.has(type)).map((each) => parsePolicy(each.urn, each));
+}
+
+/** Returns the policy that a registration writes, if its document is a new one. */
+export function findWrittenPolicy(
+    stored: readonly StackPolicy[],
+    request: RegisterResourceRequest,
+): StackPolicy | undefined {
+    const urn = formatUrn(request.getParent(), request.getType(), request.getName());
+    const planned = parsePolicy(urn, parseOutputs(request.getObject()?.toJavaScript()));
+    if (request.getIgnorechangesList().includes(findOutputNames(urn)?.document ?? "")) return undefined;
+    // An alias may give it another URN.
+    const last =
+        stored.find((each) => each.urn === urn) ?? stored.find(({ arn = "" }) => hasArn(planned, arn));
+    const isSame = digestValues(last?.document) === digestValues(planned.document);
+    return isSame ? undefined : { ...planned, arn: last?.arn };
 }
 
 function hasArn({ arn, fullName }: StackPolicy, wanted: string): boolean {

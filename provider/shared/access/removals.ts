@@ -16,7 +16,8 @@ import { listValues, type Entry } from "./gate";
 export interface Removal {
     /**
      * "swap" removes all that clients rely on, "opening" what keeps strangers out, and "protection" a block of the
-     * program that protects. "subject" adds one that admits nobody. Default: "adoption".
+     * program that protects. "subject" adds one that admits nobody. "halfway" removes a right only until the
+     * update has ended. Default: "adoption".
      */
     readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
@@ -36,6 +37,8 @@ const PROBLEMS = {
     swap: "This change would lock out whoever relies on today's values, because none of them stays",
     opening:
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
+    halfway:
+        "This change would lock out the role that deploys halfway, because Pulumi narrows a policy of the stack before the role gets its other policies",
     subject: "This change has a subject that probably no token has",
     protection: "This change would end a protection, because the program no longer declares it",
 };
@@ -51,6 +54,7 @@ const CONFIRMATIONS = [
     ["adoption", CONFIRMED_REMOVAL, "confirmedRemoval"],
     ["protection", CONFIRMED_REMOVAL, "confirmedRemoval"],
     ["swap", CONFIRMED_LOCKOUT, "confirmedLockout"],
+    ["halfway", CONFIRMED_LOCKOUT, "confirmedLockout"],
     ["subject", `${CONFIRMED_LOCKOUT}, unless tokens have this subject`, "confirmedLockout"],
 ] as const;
 

@@ -4,6 +4,7 @@ import { canonicalJson, digestValue } from "../canonical-json";
 import { groupBy, sortBy, sortDistinct } from "../group-by";
 import { normalizeLists } from "../iam/policy";
 import { memoizeWeak } from "../memo";
+import { matchesAny } from "./patterns";
 import { parseClauses, valuesSchema, type Clause } from "./statements/conditions";
 
 /** A statement of an IAM policy: each of the actions on each of the resources. */
@@ -116,6 +117,12 @@ export function subtractRights(rights: readonly Right[] = [], others: readonly R
 
 export function isStatement(right: Right): right is Statement {
     return "actions" in right;
+}
+
+/** Returns whether a statement has the action, for any resource and under any condition. */
+export function allowsAction(right: Right, action: string): boolean {
+    const patterns = isStatement(right) ? right.actions.map((each) => each.toLowerCase()) : [];
+    return matchesAny(patterns, action.toLowerCase());
 }
 
 function identifyRight(right: Right): string {

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { IAM } from "@aws-sdk/client-iam";
 import { Policy } from "@pulumi/aws/iam/policy";
 import { after, before, describe, it } from "mocha";
 import { FederatedCredentials } from "../../../sdk/aws";
@@ -20,7 +22,6 @@ import { foundOrSkip } from "../../support/shared/skip";
 const GAIN = /\+ role \w+.*kms:Decrypt/;
 const MOVE = /~ role \w+: refs\/heads\/master → refs\/heads\/main/;
 const TYPO = /"mian" looks like a typo/;
-const WRITTEN = /lock out everybody\. Pulumi may already have changed the\s+policy\s+"\w+"/;
 
 describe("a managed policy that the stack declares", function () {
     this.timeout(OPENING);
@@ -46,25 +47,33 @@ describe("a managed policy that the stack declares", function () {
         );
         const shared = String((await owner.up()).outputs.arn?.value);
         const declare =
-            (effect: string, action: string, branch = "master") =>
-            () => {
-                const own = new Policy("ci", { policy: toDocument(effect, action) }).arn;
+            (effect: string, action: string, branch = "master", boundary?: string) =>
+            async () => {
+                const own = new Policy("ci", { name: "ci", policy: toDocument(effect, action) }).arn;
+                // Pulumi gets the policy before the component exists.
+                await sleep(2_000);
                 const managedPolicies = { own, shared: Policy.get("shared", shared).arn };
                 new FederatedCredentials("ci", {
                     oidc: { issuer: "https://ci.example.org", clientIds: ["aws"] },
+                    ...(boundary && { permissionsBoundary: new Policy("limit", { policy: boundary }).arn }),
                     roles: {
                         ci: { subjects: [`repo:example/shop:ref:refs/heads/${branch}`], managedPolicies },
                     },
                 });
-                return Promise.resolve();
             };
         const stack = await open(declare("Allow", "s3:GetObject"), { awsMock });
         const first = (await stack.up()).stdout;
         assert.ok(first.includes("s3:GetObject") && first.includes(shared) && !first.includes("sqs:"), first);
         assert.doesNotMatch((await stack.preview({ expectNoChanges: true })).stdout, /Who gets in/);
         assert.match((await stack.preview({ program: declare("Allow", "kms:Decrypt") })).stdout, GAIN);
-        assert.match((await failureOf(stack.up({ program: declare("Deny", "*") }))).message, WRITTEN);
-        assert.match((await stack.up()).stdout, /role ci: no longer limited by a denial/);
+        const bounded = declare("Allow", "s3:GetObject", "master", toDocument("Deny", "*"));
+        for (const program of [declare("Deny", "*"), bounded])
+            assert.match((await failureOf(stack.up({ program }))).message, /lock out everybody/);
+        const credentials = { accessKeyId: "mock", secretAccessKey: "mock" };
+        const iam = new IAM({ endpoint: awsMock.url, region: "us-east-1", credentials });
+        const { Versions } = await iam.listPolicyVersions({ PolicyArn: shared.replace(/\/.*/, "/ci") });
+        const { Role } = await iam.getRole({ RoleName: "ci" });
+        assert.deepEqual([Versions?.length, Role?.PermissionsBoundary], [1, undefined]);
         assert.match((await stack.up({ program: declare("Allow", "s3:GetObject", "main") })).stdout, MOVE);
     });
 

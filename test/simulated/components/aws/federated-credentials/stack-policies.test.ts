@@ -274,14 +274,11 @@ describe("a lock-out", () => {
     test.each([
         ["policy", managed],
         ["boundary", bounded],
-    ])("by a %s is refused, and an update says what may have been written", async (_kind, declare) => {
+    ])("by a %s is refused in a preview", async (_kind, declare) => {
         const stack = await deploy(declare(WIDE));
         await stack.preview(declare(READ));
         await expect(stack.preview(declare(DENIAL))).rejects.toThrow(
             /lock out everybody. Nothing was changed/,
-        );
-        await expect(stack.update(declare(DENIAL))).rejects.toThrow(
-            /Pulumi may already have changed the\s+policy\s+"own"/,
         );
     });
 

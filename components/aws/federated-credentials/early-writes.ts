@@ -1,0 +1,181 @@
+/** Holds back a policy of the stack, or a role's boundary, whose write may lock somebody out (docs/adr/0089). */
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders, hasTestingMocks, oncePerRun } from "../../../provider/engine/classes/engine";
+import { delayRegistrations, listSourceNames } from "../../../provider/engine/classes/internals";
+import { readStackState } from "../../../provider/engine/classes/stack-state";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { PortcullisError } from "../../../provider/shared/errors";
+import { mapValues } from "../../../provider/shared/group-by";
+import { memoize } from "../../../provider/shared/memo";
+import { quoteArgument } from "../../../provider/shared/text/naming";
+import type { AccessCheck } from "../../shared/access/check-access";
+import { isPlain } from "../../shared/arguments/plain-values";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
+import { createGuard, getRefusalState } from "../../shared/guard";
+import { findDeployment, type DeployedChild } from "../../shared/state/find-deployment";
+import {
+    findWrittenPolicy,
+    listPolicies,
+    mayBeStackPolicy,
+    POLICY_TYPES,
+    type PolicyReader,
+    type StackPolicy,
+} from "../../shared/state/stack-policies";
+import { listAttached, toDocumentInput } from "./attachments";
+import { FEDERATION_TYPE, type CheckContext } from "./context";
+import { filterRoles } from "./deployed-access";
+import { listDeployedInputs, selectPolicies } from "./rights";
+import { listRoles, type FederationSettings } from "./schema";
+import { isEndangered, locksOut } from "./stranded-roles";
+
+/** The component, or another of its policies, may itself wait for what is held. */
+const MAX_WAIT_MS = 15_000;
+
+/** Throws a refusal. Returns false if the component cannot decide in time. */
+type Review = (outcome: string, held?: StackPolicy) => Promise<boolean>;
+
+const getRun = oncePerRun(() => ({
+    /** The documents that this run writes. */
+    written: new Array<StackPolicy>(),
+    /** By the component's name. */
+    getReview: memoize(() => Promise.withResolvers<Review>()),
+}));
+
+/** A program may send a policy to the engine long before it declares the component. */
+function watchPolicies(monitor?: object): void {
+    const isUpdate = (): boolean => canRunProviders() && !pulumi.runtime.isDryRun();
+    delayRegistrations(
+        (request) => (POLICY_TYPES.has(request.getType()) && isUpdate() ? holdPolicy(request) : undefined),
+        monitor,
+    );
+}
+watchPolicies();
+const watchMocks = oncePerRun(() => {
+    if (hasTestingMocks()) watchPolicies(pulumi.runtime.getMonitor());
+});
+
+async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Promise<void> {
+    const [state, { written, getReview }] = [await readStackState(), getRun()];
+    const resources = "resources" in state ? state.resources : [];
+    const stored = listPolicies(resources);
+    const policy = findWrittenPolicy(stored, request);
+    if (policy === undefined) return;
+    written.push(policy);
+    if (policy.arn === undefined) return;
+    // The other policies that the program has declared at the same time.
+    await sleep(0);
+    const subject = `The policy "${parseUrn(policy.urn).name}"`;
+    for (const { urn, name, outputs } of resources.filter(({ type }) => type === FEDERATION_TYPE)) {
+        const last = findDeployment(state, { urn, outputs, aliasUrns: [] });
+        const children = last.status === "found" ? last.children : [];
+        const roles = listAttached(children).filter(({ arn }) => arn === policy.arn);
+        if (!roles.some(({ role }) => isEndangered(children, String(role), stored, written))) continue;
+        const review = await waitAtMost(getReview(name).promise);
+        if (await review?.(`${subject} is unchanged`, policy)) continue;
+        // The run is about to fail.
+        if (getRefusalState().isRefused) return new Promise(() => undefined);
+        const stack = pulumi.runtime.getStackResource();
+        if (stack === undefined || !locksOut(children, [...stored, ...written])) continue;
+        const error = new PortcullisError({
+            code: "Lockout",
+            problem: `${subject} is unchanged, because its new document leaves no rights to the role that deploys, or to any role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,
+            remedy: `Take the policy out of the component's ${quoteArgument("dependsOn")}. Or take it off the roles first, in an update of its own.`,
+        });
+        await createGuard(name, stack)(() => Promise.reject(error));
+    }
+}
+
+/** Lets held policies ask the component. Returns what a role must wait for before it gets another boundary. */
+export function reviewEarlyWrites(
+    { name, readChildren }: CheckContext,
+    args: FederationSettings,
+    reader: PolicyReader,
+    passed: AccessCheck["passed"],
+): (role: string) => Promise<unknown> {
+    if (!canRunProviders() || pulumi.runtime.isDryRun()) return () => Promise.resolve();
+    watchMocks();
+    const { written, getReview } = getRun();
+    const byRole = Object.fromEntries(
+        listRoles(args.roles).map((role) => [role.name, selectPolicies(role, args)]),
+    );
+    const review: Review = async (outcome, held) => {
+        const check = await waitAtMost(passed);
+        if (check === undefined) return args.allowLockout !== undefined;
+        const settled = new Set<unknown>();
+        const inputs = Object.values(byRole)
+            .flatMap(({ managed, inline, boundary }) => [
+                ...Object.values(managed),
+                ...Object.values(inline),
+                boundary,
+            ])
+            .filter((input) => !held || !isDerived(input, held));
+        const found = inputs.map(async (input) => {
+            await resolvePlanned(input);
+            settled.add(input);
+        });
+        await waitAtMost(Promise.all(found));
+        const [children, stored] = await Promise.all([readChildren(), reader.listStored()]);
+        const rights = mapValues(byRole, (policies, role) => ({
+            ...policies,
+            ...foreseePolicies(policies, settled, children, role, [...stored, ...written]),
+        }));
+        await check.reviewRights(rights, outcome);
+        return true;
+    };
+    getReview(name).resolve(review);
+    return async (role) => {
+        const { boundary } = byRole[role] ?? {};
+        if (!mayBeStackPolicy(boundary)) return;
+        const [{ all: arn }, children] = await Promise.all([resolvePlanned(boundary), readChildren()]);
+        const deployed = filterRoles(children).find(({ suffix }) => suffix === role);
+        if (deployed === undefined || deployed.outputs.permissionsBoundary === arn) return;
+        written.push(...(await reader.findRegistered(boundary)));
+        if (isEndangered(children, role, await reader.listStored(), written, { boundary: arn }))
+            await review(`The role "${role}" is unchanged`);
+    };
+}
+
+/** Returns a role's policies as far as they are known. The deployed ones stand in for the others, and stay meanwhile. */
+function foreseePolicies(
+    { managed, inline, boundary }: ReturnType<typeof selectPolicies>,
+    settled: ReadonlySet<unknown>,
+    children: readonly DeployedChild[],
+    role: string,
+    policies: readonly StackPolicy[],
+): object {
+    const complete = (inputs: readonly unknown[], output: string): unknown[] => {
+        const known = inputs.filter((input) => isPlain(input) || settled.has(input));
+        return known.length < inputs.length
+            ? [...known, ...listDeployedInputs(children, role, output)]
+            : known;
+    };
+    const findDocument = async (input: unknown): Promise<unknown> => {
+        const { all, hasSecrets } = await resolvePlanned(input);
+        const policy = policies.findLast((each) =>
+            each.arn === undefined ? isDerived(input, each) : typeof all === "string" && each.arn === all,
+        );
+        return toDocumentInput(policy && { ...policy, isSecret: policy.isSecret || hasSecrets });
+    };
+    const arns = Object.fromEntries(complete(Object.values(managed), "policyArn").entries());
+    const [limit = listDeployedInputs(children, role, "permissionsBoundary")[0]] = complete([boundary], "");
+    return {
+        managed: arns,
+        inline: Object.fromEntries(complete(Object.values(inline), "policy").entries()),
+        boundary: limit,
+        documents: { managed: mapValues(arns, findDocument), boundary: findDocument(limit) },
+    };
+}
+
+function isDerived(input: unknown, { urn }: StackPolicy): boolean {
+    return listSourceNames(input).includes(parseUrn(urn).name);
+}
+
+async function waitAtMost<T>(promise: Promise<T>): Promise<T | undefined> {
+    const timer = new AbortController();
+    try {
+        return await Promise.race([promise, sleep(MAX_WAIT_MS, undefined, { signal: timer.signal })]);
+    } finally {
+        timer.abort();
+    }
+}
