@@ -61,7 +61,7 @@ export class TunnelAgent extends HttpsProxyAgent<string> {
         let code = "ECONNRESET";
         try {
             const socket = await super.connect(request, options);
-            if (answer.statusCode === 200) return socket;
+            if (answer.statusCode === 200) return allowEarlyHandshake(socket);
         } catch (error) {
             // Only the code is kept, because the library's messages quote the proxy.
             code = getSystemCode(attempt.signal.reason ?? error) ?? code;
@@ -82,6 +82,17 @@ export class TunnelAgent extends HttpsProxyAgent<string> {
     public override destroy(): void {
         for (const attempt of this.#attempts) attempt.abort();
     }
+}
+
+/**
+ * Node 26.15 fails a request with "socket hang up" if its socket has unread bytes, which could pass for the response. In
+ * a new tunnel they are the host's side of the TLS handshake, so the test is off until that has ended.
+ */
+function allowEarlyHandshake(socket: Socket): Socket {
+    // The cast is safe: an open socket has a handle.
+    const handle = Reflect.get(socket, "_handle") as { hasPendingRead?: () => boolean };
+    handle.hasPendingRead = () => false;
+    return socket.once("secureConnect", () => delete handle.hasPendingRead);
 }
 
 function systemError(code: string): Error {

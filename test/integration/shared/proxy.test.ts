@@ -122,6 +122,17 @@ describe("the way to the network", () => {
         assert.deepEqual([stdout, proxy.takeRequests()], ["both\n", [tunnel()]]);
     });
 
+    it("keeps a new tunnel in which the host has answered before the request is sent", async () => {
+        const script = `
+            const { SecureAgent } = require("./dist/provider/shared/https/agent.js");
+            const pause = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
+            require("https")
+                .get("${secure}", { agent: new SecureAgent({}) }, (answer) => console.log(answer.resume().statusCode))
+                .on("proxyConnect", () => queueMicrotask(pause));`;
+        const env = { ...proxy.environment, SSL_CERT_FILE: save("early.pem", tls.caPem) };
+        assert.equal((await promisify(execFile)(process.execPath, ["-e", script], { env })).stdout, "200\n");
+    });
+
     it("reaches this machine directly unless NO_PROXY says otherwise", async () => {
         await proxied(() => get(secure, pinned()), { no_proxy: "other.test" });
         assert.deepEqual(proxy.takeRequests(), []);
