@@ -8,6 +8,8 @@ import {
     type ProfileSettings,
 } from "../../../provider/shared/aws-profiles";
 import { mapValues } from "../../../provider/shared/group-by";
+import { toSignInFailure } from "../session/failure-record";
+import { SignInFailed } from "../sign-in/failure";
 import { splitWords } from "../sign-in/oidc/open-browser";
 import { parseFlags, type ParsedArgs } from "./flags";
 
@@ -35,6 +37,13 @@ export function findCallingProfileName(flags: ParsedArgs["flags"]): string | und
     const profiles = readProfiles();
     const names = [getSelectedProfile(), ...profiles.keys()];
     return names.find((name) => hasFlags(profiles.get(name)?.credential_process ?? "", flags));
+}
+
+/** Names the calling profile in a failure, because the tool that prints it does not. */
+export function addCallingProfile(error: unknown, flags: ParsedArgs["flags"]): unknown {
+    const [failure, name] = [toSignInFailure(error), findCallingProfileName(flags)];
+    if (failure === undefined || name === undefined) return error;
+    return new SignInFailed(failure.reason, `Profile "${name}": ${failure.problem}`, failure.remedy);
 }
 
 /** Returns the arguments of a `credential_process`, or undefined unless it runs `portcullis credentials`. */

@@ -32,7 +32,9 @@ async function produceOutput(args: ParsedArgs): Promise<string> {
     if (switches.has("help")) return (await import("./help.js")).formatCredentialsHelp();
     if (positionals.length > 0 || switches.has("profiles") || args.flags.profile !== undefined)
         return (await import("./actions.js")).runAction(args);
-    const credentials = await getCredentials(args);
+    const credentials = await getCredentials(args).catch(async (error: unknown) => {
+        throw (await import("./sign-in.js")).addCallingProfile(error, args.flags);
+    });
     const shouldPrintJson = switches.has("json") || !(await isTerminal(1));
     return (shouldPrintJson ? formatCredentials : formatSignedInNotice)(credentials);
 }

@@ -72,7 +72,7 @@ function cannotRunError(path: string, code: string): SignInFailed {
     return new SignInFailed(
         "settings",
         `The askpass program ${path} cannot be run (${code}).`,
-        "Set the full path of an executable file. On Windows, it must be an .exe file.",
+        "Set --askpass or PORTCULLIS_ASKPASS to the full path of an executable file. On Windows, it must be an .exe file.",
     );
 }
 

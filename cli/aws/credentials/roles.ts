@@ -37,7 +37,7 @@ export async function fetchRoles(args: ParsedArgs): Promise<Record<"roles" | "al
     if (roles.length === 0 && flags.idp !== undefined) {
         throw new SignInFailed(
             "role",
-            "The identity provider lists no role with the SAML provider in --idp.",
+            `The identity provider lists no role with the SAML provider in --idp, ${flags.idp}.`,
             "Use the provider's full ARN, which `roles --json` shows without --idp.",
         );
     }

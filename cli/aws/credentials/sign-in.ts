@@ -14,6 +14,7 @@ import { setUpSignIn } from "./provider-settings";
 import { accountPathPrefix, signInOnce, type Occasion } from "./shared-sign-in";
 import { withStoredPassword } from "./stored-password";
 
+export { addCallingProfile } from "./calling-profile";
 export { encryptSavedSignIn } from "./shared-sign-in";
 
 export interface SignInOptions {

@@ -38,9 +38,12 @@ export function chooseRole(pairs: readonly RolePair[], requested: RequestedRole)
     if (first !== undefined && others.length === 0) return first;
     if (pairs.length === 0) throw noRolesError();
     if (first === undefined) {
+        const withRole = pairs.filter(({ role }) => (requested.role ?? role) === role);
+        const [flag, choices] =
+            withRole.length === 0 ? (["role", pairs] as const) : (["idp", withRole] as const);
         throw roleError(
-            `The identity provider does not list ${requested.role ?? requested.idp ?? "that role"} for this user.`,
-            `Use one of ${formatArns(pairs.map(({ role }) => role))}.`,
+            `The identity provider does not list ${requested[flag] ?? ""} for this user.`,
+            `Set \`--${flag}\` to one of ${formatArns(choices.map((pair) => pair[flag]))}.`,
         );
     }
     if (matches.some(({ role }) => role !== first.role)) {

@@ -77,8 +77,8 @@ export function explainStsError(response: StsResponse, context: StsCallContext):
             }
             return new SignInFailed(
                 "answer",
-                `STS refused the request: ${detail}.`,
-                "Check that the flags match the account.",
+                `STS refused the request for ${role}: ${detail}.`,
+                "Correct what STS reports. The request is made from `--role`, `--idp`, `--region` and `--session-name`.",
             );
     }
 }

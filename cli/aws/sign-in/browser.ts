@@ -145,6 +145,6 @@ function navigationError({ host }: URL, problem: string): SignInFailed {
     return new SignInFailed(
         "answer",
         `Refused to follow the identity provider's pages: ${host} ${problem}. Nothing you typed was sent there.`,
-        "Check the provider's address, and open it in a browser to see where it leads.",
+        "Check the provider's address in --url, and open it in a browser to see where it leads.",
     );
 }

@@ -56,7 +56,7 @@ function parseProviderUrl(url: string): URL {
     throw new SignInFailed(
         "settings",
         "The identity provider's address must start with https:// and contain no user name.",
-        "Use the form `https://sso.example.com/…`. HTTPS is required because passwords are sent to this address.",
+        "Give --url in the form `https://sso.example.com/…`. HTTPS is required because passwords are sent to this address.",
         { property: "url" },
     );
 }

@@ -129,7 +129,7 @@ const ASSUMING: readonly Refusal[] = [
     {
         of: "a role that the provider does not name",
         exitCode: 6,
-        line: `The identity provider does not list ${OTHER} for this user. Use one of ${ROLE}.`,
+        line: `The identity provider does not list ${OTHER} for this user. Set \`--role\` to one of ${ROLE}.`,
         flags: ["--role", OTHER],
     },
     {

@@ -31,7 +31,7 @@ export function readClientSecret(
     if (file !== undefined && variable !== undefined) {
         throw usageError("--client-secret-file and --client-secret-env are both set.", "Remove one of them.");
     }
-    if (file !== undefined) return parseSecretFile(readSecretFile(file), clientId);
+    if (file !== undefined) return parseSecretFile(file, clientId);
     if (variable === undefined) return undefined;
     const secret = environment[variable]?.trim() ?? "";
     if (secret !== "") return secret;
@@ -51,15 +51,16 @@ function readSecretFile(path: string): string {
     }
 }
 
-function parseSecretFile(text: string, clientId: string): string {
+function parseSecretFile(path: string, clientId: string): string {
+    const text = readSecretFile(path);
     // A single word that does not start like JSON is the secret itself.
     if (/^[^\s{]\S*$/.test(text)) return text;
     const client = secretFileSchema.safeParse(tryParseJson(text)).data;
     if (client === undefined)
-        throw usageError("The file in --client-secret-file has no client secret.", FILE_REMEDY);
+        throw usageError(`The file ${path} in --client-secret-file has no client secret.`, FILE_REMEDY);
     if ((client.client_id ?? clientId) === clientId) return client.client_secret;
     throw usageError(
-        "The file in --client-secret-file is for another client.",
+        `The file ${path} in --client-secret-file is for another client.`,
         "Set --client-id to the file's `client_id`, or use this client's file.",
     );
 }

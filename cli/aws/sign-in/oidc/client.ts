@@ -101,7 +101,7 @@ export function translateOidcError(error: unknown, { host }: URL, signal: AbortS
             return new SignInFailed(
                 "answer",
                 `${host} gave an invalid OpenID Connect answer: ${error instanceof Error ? toShortLine(error.message) : "unknown"}.`,
-                "Check the issuer's address: `/.well-known/openid-configuration` must exist below it.",
+                "Check the issuer's address in --url: `/.well-known/openid-configuration` must exist below it.",
             );
         default:
             return new SignInFailed(

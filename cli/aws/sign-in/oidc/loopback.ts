@@ -25,7 +25,7 @@ export async function listenForRedirect(port: number, state: string): Promise<Lo
         throw new SignInFailed(
             "settings",
             `Cannot listen on port ${port} of 127.0.0.1 (${getSystemCode(error) ?? "unknown"}).`,
-            "Stop the program that uses it, or choose another port that the provider allows in redirect addresses.",
+            "Stop the program that uses it, or set --port to another port that the provider allows in redirect addresses.",
         );
     });
     const bound = server.address();

@@ -47,13 +47,13 @@ export function transactionError(status: string, host: string): SignInFailed {
         case "REJECTED":
             return new SignInFailed(
                 "secondFactor",
-                "The sign-in was rejected on the phone.",
+                `The sign-in at ${host} was rejected on the phone.`,
                 "If you started this sign-in, run again and approve it.",
             );
         case "TIMEOUT":
             return new SignInFailed(
                 "secondFactor",
-                "The sign-in was not approved on the phone in time.",
+                `The sign-in at ${host} was not approved on the phone in time.`,
                 "Run again and approve the sign-in.",
             );
         default:
@@ -69,6 +69,6 @@ export function notOktaError(status: number, host: string): SignInFailed {
     return new SignInFailed(
         "answer",
         `${host} does not respond like Okta (status ${status}).`,
-        "Use the embed link of the AWS app: `https://<organisation>.okta.com/home/amazon_aws/…`.",
+        "Set --url to the embed link of the AWS app: `https://<organisation>.okta.com/home/amazon_aws/…`.",
     );
 }

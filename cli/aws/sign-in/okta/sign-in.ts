@@ -115,7 +115,7 @@ class OktaSignIn {
         throw new SignInFailed(
             "secondFactor",
             `${app.host} signed the user in, but refused access to the AWS app (status ${page.status}).`,
-            "Check that the address is the app's embed link. The app's sign-on policy may also require an extra factor, as on Okta Identity Engine. If so, require that factor in the global session policy, or sign in with OpenID Connect.",
+            "Check that --url is the app's embed link. The app's sign-on policy may also require an extra factor, as on Okta Identity Engine. If so, require that factor in the global session policy, or sign in with OpenID Connect.",
         );
     }
 }

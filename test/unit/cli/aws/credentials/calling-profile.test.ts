@@ -1,7 +1,11 @@
 /** Which profile's settings a credential process takes. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "@jest/globals";
 import { parseProfiles } from "../../../../../provider/shared/aws-profiles";
-import { findCallingProfile } from "../../../../../cli/aws/credentials/calling-profile";
+import { addCallingProfile, findCallingProfile } from "../../../../../cli/aws/credentials/calling-profile";
+import { SignInFailed } from "../../../../../cli/aws/sign-in/failure";
+import { useEnvironment, useTemporaryFolders } from "../../../cleanup";
 
 const CONFIG = String.raw`
 [default]
@@ -38,4 +42,20 @@ test.each([
     ["the selected one if none has these flags", "default", { url: WORK.url }, { region: "us-east-2" }],
 ])("takes %s", (_title, selected, flags, settings) => {
     expect(findCallingProfile(parseProfiles(CONFIG, CREDENTIALS), selected, flags)).toMatchObject(settings);
+});
+
+const [createFolder, setVariable] = [useTemporaryFolders(), useEnvironment()];
+
+test("a failure names the profile that has the flags, and keeps its reason", () => {
+    const path = join(createFolder(), "config");
+    writeFileSync(path, CONFIG);
+    setVariable("AWS_CONFIG_FILE", path);
+    setVariable("AWS_SHARED_CREDENTIALS_FILE", `${path}.missing`);
+    setVariable("AWS_PROFILE", "work too");
+    const failure = new SignInFailed("clock", "It is late.", "Hurry.");
+    expect(addCallingProfile(failure, WORK)).toMatchObject({
+        reason: "clock",
+        message: 'Profile "work too": It is late. Hurry.',
+    });
+    expect(addCallingProfile(failure, { url: "https://other.test" })).toBe(failure);
 });

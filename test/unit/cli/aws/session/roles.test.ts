@@ -80,6 +80,12 @@ describe("choosing", () => {
     test.each([
         ["none", [], {}, "The identity provider lists no AWS role for this user."],
         ["another", [other], { role: ROLE }, `The identity provider does not list ${ROLE} for this user.`],
+        [
+            "another provider",
+            [pair],
+            { role: ROLE, idp: twice.idp },
+            `${twice.idp} for this user. Set \`--idp\` to one of ${IDP}.`,
+        ],
         ["several", [pair, other], {}, `Choose one with \`--role\`: ${ROLE}, ${other.role}.`],
         [
             "several providers",
