@@ -4,6 +4,7 @@ import { styleText } from "node:util";
 import { Option, type Command, type CommanderError } from "commander";
 import { joinNames } from "../../provider/shared/text/join-names";
 import { adviseIfFileError, getSystemCode } from "../../provider/shared/error-code";
+import { argumentNames } from "../../provider/shared/text/naming";
 import { shortenMessage } from "../../provider/shared/text/shorten";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { HELP_CONFIGURATION, formatEnvironmentHelp } from "./help";
@@ -12,7 +13,14 @@ import { HELP_CONFIGURATION, formatEnvironmentHelp } from "./help";
 export async function runCommandLine(root: Command, args = process.argv.slice(2)): Promise<void> {
     process.stdout.off("error", exitOnStdoutError).on("error", exitOnStdoutError);
     for (const command of flattenCommands(root)) applyConventions(command);
-    await root.parseAsync(args, { from: "user" });
+    // An error about a flag's file also names the file, as in "--csr server.csr: …".
+    const names: Record<string, string> = {};
+    root.hook("preAction", (_root, command) => {
+        for (const option of command.options.filter(({ flags }) => flags.endsWith("<file>")))
+            names[`--${option.name()}`] =
+                `--${option.name()} ${command.getOptionValue(option.attributeName())}`;
+    });
+    await argumentNames.run(names, () => root.parseAsync(args, { from: "user" }));
 }
 
 /** Exits silently, as on SIGPIPE, if a reader such as `head` closes the pipe. Prints any other error, and exits. */

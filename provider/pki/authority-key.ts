@@ -46,14 +46,14 @@ export interface KeyState {
 export async function loadOrMoveKey(state: KeyState, targetFile: KeyFile | undefined): Promise<string> {
     if (targetFile === undefined) return requireMatchingKey(await loadCurrentKey(state), state);
     const keyInTarget = await readKeyFile(targetFile, PROPERTY);
-    if (keyInTarget !== undefined) return requireMatchingKey(keyInTarget, state);
+    if (keyInTarget !== undefined) return requireMatchingKey(keyInTarget, state, targetFile);
     // The missing target is the CA's own key file, so there is nothing to copy. `requireKeyFile` reports the missing
     // file.
     if (state.privateKeyFile?.path === targetFile.path) return requireKeyFile(targetFile, PROPERTY);
     const key = requireMatchingKey(await loadCurrentKey(state), state);
     if (await writeKeyFile(targetFile, key, PROPERTY)) return key;
     // Another run created the file in the meantime.
-    return requireMatchingKey(await requireKeyFile(targetFile, PROPERTY), state);
+    return requireMatchingKey(await requireKeyFile(targetFile, PROPERTY), state, targetFile);
 }
 
 async function loadCurrentKey(state: KeyState): Promise<string> {
@@ -66,11 +66,11 @@ async function loadCurrentKey(state: KeyState): Promise<string> {
     );
 }
 
-function requireMatchingKey(key: string, state: KeyState): string {
+function requireMatchingKey(key: string, state: KeyState, file = state.privateKeyFile): string {
     if (createPublicKey(key).equals(state.publicKey)) return key;
     throw invalidInput(
         PROPERTY,
-        "The key in the file is not this CA's key.",
+        `The key in ${file?.path ?? "the state"} is not this CA's key.`,
         "Give the file with this CA's key, or a path where no file exists yet.",
     );
 }

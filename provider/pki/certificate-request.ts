@@ -136,7 +136,7 @@ export const certificateRequest: ResourceType<CertificateRequestInputs, Certific
         if (needsNewKey && createPublicKey(key).equals(publicKey)) {
             throw invalidInput(
                 "privateKeyFile.path",
-                "A new key was requested, but the file holds the current key, which is never overwritten.",
+                `A new key was requested, but the file ${inputs.privateKeyFile?.path ?? ""} holds the current key, which is never overwritten.`,
                 "Give a path where no file exists yet.",
             );
         }

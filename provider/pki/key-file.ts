@@ -31,7 +31,9 @@ export async function readKeyFile(file: KeyFile, property: string): Promise<stri
     const keys = keyFilesInMemory.getStore();
     if (keys !== undefined) return keys.get(file.path);
     const text = await readTextIfExists(file, property);
-    return text === undefined ? undefined : decryptPrivateKey(text, readPassphrase(file, property), property);
+    return text === undefined
+        ? undefined
+        : decryptPrivateKey(text, readPassphrase(file, property), property, file);
 }
 
 /** Works like `readKeyFile`, but throws if the file does not exist. */

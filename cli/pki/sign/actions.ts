@@ -47,7 +47,7 @@ export async function signCsr(flags: CsrFlags): Promise<void> {
         throw invalidFlagError(
             flags.permittedDns === undefined ? "--permitted-ip" : "--permitted-dns",
             "A server certificate cannot have name constraints.",
-            "Remove the flag.",
+            "Remove --permitted-dns and --permitted-ip, or correct --tier.",
         );
     }
     const csrPem = await readText(flags.csr, "--csr", LIMITS.pem);

@@ -15,7 +15,7 @@ export async function readListFile(path: string): Promise<string | undefined> {
         throw invalidFlagError(
             "--out",
             "--out must be a file, because the next CRL takes its revocations from that file.",
-            "Give a path.",
+            "Give the path of a file, such as root.crl.",
         );
     if (existsSync(path)) return readText(path, "--out", LIMITS.pem);
     const isBrokenLink = (await lstat(path).catch(() => undefined)) !== undefined;

@@ -9,7 +9,7 @@ import {
     readSerialNumber,
     type RevocationList,
 } from "../../../provider/pki/x509/revocation-list";
-import { PortcullisError } from "../../../provider/shared/errors";
+import { getBareProblem, PortcullisError } from "../../../provider/shared/errors";
 import { invalidFlagError } from "../../shared/files";
 import { printJson } from "../../shared/json";
 import { formatFacts } from "../../shared/terminal/facts";
@@ -78,7 +78,7 @@ function parsePrevious(content: string, path: string): RevocationList {
         return parseRevocationList(content, "--out");
     } catch (error) {
         if (!(error instanceof PortcullisError)) throw error;
-        const problem = `The file ${path} cannot be read as a CRL, and is not overwritten. ${error.problem}`;
+        const problem = `The file ${path} cannot be read as a CRL, and is not overwritten. ${getBareProblem(error)}`;
         throw invalidFlagError("--out", problem, "Give the CA's last CRL, or a new file for its first one.");
     }
 }

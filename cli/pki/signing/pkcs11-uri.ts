@@ -11,7 +11,11 @@ const FLAG = "--pkcs11-uri";
  */
 export function parsePkcs11Uri(text: string): { uri: string; pinFile: string | undefined } {
     if (!text.startsWith("pkcs11:"))
-        throw invalidFlagError(FLAG, "The key's URI does not begin with pkcs11:.", "See RFC 7512.");
+        throw invalidFlagError(
+            FLAG,
+            "The key's URI does not begin with pkcs11:.",
+            `Give ${FLAG} in the form "pkcs11:token=…;object=…" (RFC 7512).`,
+        );
     if (/pin-value/i.test(text)) {
         throw invalidFlagError(
             FLAG,

@@ -143,6 +143,6 @@ async function readPassphrase({ passphraseVariable: name }: KeyFlags, question: 
         code: "InvalidConfiguration",
         property: "--passphrase-variable",
         problem: `The environment variable ${JSON.stringify(name)} is not set.`,
-        remedy: "Set it to the passphrase of the key file; the flag expects the variable's name, never the passphrase.",
+        remedy: "Set it to the passphrase of the key file; --passphrase-variable expects the variable's name, never the passphrase.",
     });
 }

@@ -79,8 +79,6 @@ async function checkKeyFile(
     } catch (error) {
         if (!(error instanceof PortcullisError)) throw error;
         // A preview need not have the passphrase.
-        return error.code === "InvalidConfiguration"
-            ? undefined
-            : `${error.message} Its passphrase is read from ${file.passphraseVariable}.`;
+        return error.code === "InvalidConfiguration" ? undefined : error.message;
     }
 }

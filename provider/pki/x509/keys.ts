@@ -114,11 +114,16 @@ export async function encryptPrivateKey(pem: string, passphrase: string, propert
  *
  * @throws PortcullisError `InvalidInput` if the key is not encrypted, or the passphrase is wrong
  */
-export function decryptPrivateKey(pem: string, passphrase: string, property?: string): string {
+export function decryptPrivateKey(
+    pem: string,
+    passphrase: string,
+    property?: string,
+    file?: { readonly path: string; readonly passphraseVariable: string },
+): string {
     if (!isEncrypted(pem)) {
         throw invalidInput(
             property,
-            "The file does not contain an encrypted PEM private key.",
+            `The file${file ? ` ${file.path}` : ""} does not contain an encrypted PEM private key.`,
             "Encrypt the key first: openssl pkcs8 -topk8 -v2 aes-256-cbc -iter 600000 -in KEY -out FILE. On macOS, use Homebrew's openssl.",
         );
     }
@@ -127,7 +132,9 @@ export function decryptPrivateKey(pem: string, passphrase: string, property?: st
         throw invalidInput(
             property,
             "The passphrase does not decrypt the private key.",
-            "Give the passphrase that the key was encrypted with.",
+            file
+                ? `Set ${file.passphraseVariable} to the passphrase that ${file.path} was encrypted with.`
+                : "Give the passphrase that the key was encrypted with.",
         );
     }
     assertSupportedKey(key, property);

@@ -177,7 +177,7 @@ describe("portcullis sign", function () {
         await refused(long, /The certificate would outlive its issuer, which expires on/);
         await refused(
             csrArguments("intermediate", "same", below, ...YES),
-            /--ca: The CA's path length is 1; it must be 2 or more/,
+            /--ca .+: The CA's path length is 1; it must be 2 or more/,
         );
         const otherKey = server("same").map((arg) => (arg === `${below}.key` ? "root-EC-P384.key" : arg));
         await refused(otherKey, /The key does not match the certificate of --ca/);

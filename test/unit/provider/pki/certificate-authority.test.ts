@@ -326,7 +326,7 @@ describe("a key file", () => {
         await create({ privateKeyFile: other });
         const wanted = { ...inputs, privateKeyFile: other };
         await expect(certificateAuthority.update("id", state, wanted, at(NOW))).rejects.toThrow(
-            "The key in the file is not this CA's key.",
+            /The key in .+\.pem is not this CA's key\./,
         );
         rmSync(file().path);
         const same = { ...inputs, privateKeyFile: file() };
