@@ -1,6 +1,6 @@
 /** Exports `pulumi-portcullis/cloudhsm`: AWS CloudHSM clusters, and their administration by quorum approval. */
 import { readPolicy, type ApprovalPolicy } from "../provider/cloudhsm/quorum/policy";
-import { PortcullisError } from "../provider/shared/errors";
+import { PortcullisError, withSubject } from "../provider/shared/errors";
 import { readFileText } from "../provider/shared/input/file-text";
 import { InputRefused, LIMITS } from "../provider/shared/input/limits";
 import { adviseOnFile, errorCode } from "../provider/shared/error-code";
@@ -33,7 +33,8 @@ export type { ApprovalPolicy, Approver } from "../provider/cloudhsm/quorum/polic
  * @throws PortcullisError `InvalidInput` if the file is unreadable or invalid, or lets nobody administer a cluster
  */
 export function readQuorumPolicy(path: string): ApprovalPolicy {
-    return readPolicy(readPolicyText(path));
+    const text = readPolicyText(path);
+    return withSubject(path, () => readPolicy(text));
 }
 
 function readPolicyText(path: string): string {

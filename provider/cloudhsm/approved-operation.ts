@@ -186,6 +186,6 @@ function wrongUserError(username: string, requester: string): PortcullisError {
         code: "InvalidConfiguration",
         property: "username",
         problem: `The operation must be run by ${requester}, but the settings of this machine log in as ${username}. Nothing was changed.`,
-        remedy: `Set the username and password of ${requester}, or write a manifest with ${username} as requester and have it approved.`,
+        remedy: `Set the username and password of ${requester} in the file that PORTCULLIS_CLOUDHSM names, or write a manifest with ${username} as requester and have it approved.`,
     });
 }

@@ -114,6 +114,6 @@ function otherClusterError(cluster: string, liveSerials: readonly string[], reas
         code: "AmbiguousMatch",
         property: "cluster",
         problem: `This machine reaches HSMs that may not belong to ${cluster}: the CloudHSM CLI lists ${joinNames(liveSerials)}, but ${reason}. Nothing was changed.`,
-        remedy: `Correct \`command\` in the settings, or the CLI's entry for ${cluster} (\`configure-cli\`). If it is the right cluster, for example after all its HSMs were replaced, run \`pulumi up --refresh\` once with ${ADOPT_CLUSTER_VARIABLE}=${liveSerials[0] ?? ""}.`,
+        remedy: `Correct \`command\` in the file that PORTCULLIS_CLOUDHSM names, or the CLI's entry for ${cluster} (\`configure-cli\`). If it is the right cluster, for example after all its HSMs were replaced, run \`pulumi up --refresh\` once with ${ADOPT_CLUSTER_VARIABLE}=${liveSerials[0] ?? ""}.`,
     });
 }

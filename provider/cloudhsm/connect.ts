@@ -72,14 +72,14 @@ export function connectHsm(
     const settings: Settings =
         path === ""
             ? {}
-            : parseSettings(readSecretFile({ name: SETTINGS_FILE_VARIABLE, value: path }, sources));
+            : parseSettings(readSecretFile({ name: SETTINGS_FILE_VARIABLE, value: path }, sources), path);
     const throwMissing = (name: string, description: string): never =>
         rejectSetting(
             name,
             `Missing setting: ${description}. Nothing was changed.`,
             path === ""
                 ? `Write the settings (${EXAMPLE}) to a file that only you can read, and set its path in the environment: export ${SETTINGS_FILE_VARIABLE}=FILE.`
-                : `Set \`${name}\` in the file that ${SETTINGS_FILE_VARIABLE} names.`,
+                : `Set \`${name}\` in the file ${path} that ${SETTINGS_FILE_VARIABLE} names.`,
         );
     const requireSetting = (name: "username" | "password" | "rendezvous", description: string): string =>
         settings[name] ?? throwMissing(name, description);
@@ -121,7 +121,7 @@ export function connectHsm(
                 rejectSetting(
                     `newPasswords.${name}`,
                     `The new password of ${name} has a colon, which CloudHSM forbids. Nothing was changed.`,
-                    `Choose another password in the file that ${SETTINGS_FILE_VARIABLE} names.`,
+                    `Choose another password in the file ${path} that ${SETTINGS_FILE_VARIABLE} names.`,
                 );
             return entry?.[1] ?? throwMissing(`newPasswords.${name}`, `the new password of ${name}`);
         },
@@ -162,17 +162,17 @@ function rejectStackConfig(text: string | undefined): void {
     );
 }
 
-function parseSettings(text: string): Settings {
+function parseSettings(text: string, path: string): Settings {
     const remedy = `Use a JSON object with the keys ${Object.keys(settingsSchema.shape).join(", ")}. All values are strings, except newPasswords: an object of usernames and their passwords, 8 to 32 characters each.`;
     const settings = settingsSchema.safeParse(
-        parseJson(text, `The file that ${SETTINGS_FILE_VARIABLE} names`, { hideKeys: true, remedy }),
+        parseJson(text, `The file ${path} that ${SETTINGS_FILE_VARIABLE} names`, { hideKeys: true, remedy }),
     );
     if (settings.success) return settings.data;
     // Report only the path: most values are secret, and an unknown key could be a misplaced password.
     const issuePath = settings.error.issues[0]?.path.join(".") ?? "";
     return rejectSetting(
         SETTINGS_FILE_VARIABLE,
-        `The file that ${SETTINGS_FILE_VARIABLE} names does not contain valid CloudHSM settings${issuePath === "" ? "" : ` (see ${issuePath})`}. Nothing was changed.`,
+        `The file ${path} that ${SETTINGS_FILE_VARIABLE} names does not contain valid CloudHSM settings${issuePath === "" ? "" : ` (see ${issuePath})`}. Nothing was changed.`,
         remedy,
     );
 }

@@ -114,3 +114,14 @@ export function ignoreIf(isExpected: (error: unknown) => boolean): (error: unkno
         if (!isExpected(error)) throw error;
     };
 }
+
+/** Returns the result of `work`. Its errors begin with `subject`, such as the path of the file whose text it parses. */
+export function withSubject<T>(subject: string, work: () => T): T {
+    try {
+        return work();
+    } catch (error) {
+        if (!(error instanceof PortcullisError)) throw error;
+        const { code, problem, remedy } = error;
+        throw new PortcullisError({ code, problem: `${subject}: ${problem}`, remedy, cause: error });
+    }
+}

@@ -6,9 +6,10 @@ import type { Signer } from "../../pki/sign/create-certificate";
 import { readLedger } from "../../../provider/cloudhsm/ledger/ledger";
 import { readPolicy } from "../../../provider/cloudhsm/quorum/policy";
 import { findKeyOwner, type SigningContext } from "./signing-check";
-import { LIMITS } from "../../../provider/shared/input/limits";
+import { LIMITS, type Limit } from "../../../provider/shared/input/limits";
 import { readText, invalidFlagError } from "../../shared/files";
 import { openSigner, type KeyFlags } from "../../pki/signing/signing-key";
+import { withSubject } from "../../../provider/shared/errors";
 
 export interface ApproveFlags extends KeyFlags {
     readonly sshKey?: string;
@@ -48,11 +49,11 @@ export async function loadSigningContext(flags: ApproveFlags): Promise<SigningCo
         const remedy = "Set the file that lists the approvers: --policy FILE.";
         throw invalidFlagError("--policy", "Missing approval policy.", remedy);
     }
-    const policy = readPolicy(await readText(flags.policy, "--policy", LIMITS.settings));
+    const policy = await parseFlagFile(flags.policy, "--policy", readPolicy);
     const ledger =
         flags.ledger === undefined
             ? undefined
-            : readLedger(await readText(flags.ledger, "--ledger", LIMITS.ledger));
+            : await parseFlagFile(flags.ledger, "--ledger", readLedger, LIMITS.ledger);
     return { policy, ledger, now: new Date(), tokenLifetimeMs: flags.tokenLife, accepted: flags.accept };
 }
 
@@ -73,8 +74,8 @@ export async function loadApproverKey(
     if (approver !== undefined) return { signer, approver };
     throw invalidFlagError(
         flags.key === undefined ? "--pkcs11-uri" : "--key",
-        "No approver in the policy has this key; nothing was signed.",
-        "Use your own key, or have it added to the policy.",
+        `No approver in the policy has this key (${flags.key ?? "--pkcs11-uri"}); nothing was signed.`,
+        `Use your own key, or have it added to ${flags.policy ?? "the policy"}.`,
     );
 }
 
@@ -86,4 +87,15 @@ export function wrongKeyError({ key }: KeyFlags): Error {
         problem,
         `Set ${flag} to the RSA key that you registered, or are registering.`,
     );
+}
+
+/** Reads the file of a flag, and names it in the errors of `parse`. */
+export async function parseFlagFile<T>(
+    path: string,
+    flag: string,
+    parse: (text: string) => T,
+    limit?: Limit,
+): Promise<T> {
+    const text = await readText(path, flag, limit);
+    return withSubject(path, () => parse(text));
 }

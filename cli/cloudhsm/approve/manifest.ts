@@ -19,8 +19,10 @@ import { refuseExistingOutput, writeOutputFile } from "./output";
 import { signWithSshKeygen } from "./ssh-key";
 import { requireAcceptedPolicy } from "./trust";
 import { printMessage } from "./print";
+import { withSubject } from "../../../provider/shared/errors";
 
 interface ApprovalRequest {
+    readonly path: string;
     readonly manifest: Manifest;
     /** The approvals that the manifest already has. */
     readonly tally: Tally;
@@ -35,10 +37,10 @@ export async function approveManifest(path: string, text: string, flags: Approve
         const problem = `${path} is a manifest, and --username is for tokens only. Nothing was signed.`;
         throw invalidFlagError("--username", problem, "Remove --username: your name comes from the policy.");
     }
-    const manifest = readManifest(text);
+    const manifest = withSubject(path, () => readManifest(text));
     const context = await loadSigningContext(flags);
     const tally = tallyApprovals(manifest, await readApprovalFiles(path), context.policy);
-    const request = { manifest, tally, context, flags };
+    const request = { path, manifest, tally, context, flags };
     const { sshKey } = flags;
     const signing = sshKey === undefined ? signWithRsaKey(request) : signWithSshKey(request, sshKey);
     const signature = await signing;
@@ -88,10 +90,10 @@ async function confirmApproval(request: ApprovalRequest, approver: string | unde
     await savePolicy();
 }
 
-function checkApproval({ manifest, tally, context, flags }: ApprovalRequest, approver: string): void {
+function checkApproval({ path, manifest, tally, context, flags }: ApprovalRequest, approver: string): void {
     const violations = [
         ...validateApproval(manifest, approver, context),
         ...validateApprovalIsNeeded(tally, approver, flags.additional === true),
     ];
-    throwOnViolations(violations, "The manifest is refused, and nothing was signed");
+    throwOnViolations(violations, `${path}: The manifest is refused, and nothing was signed`);
 }

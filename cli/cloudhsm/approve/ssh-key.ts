@@ -23,11 +23,12 @@ export async function signWithSshKeygen(keyPath: string, text: string): Promise<
         const { succeeded, messages } = await runSigningProgram("ssh-keygen", args, { onMessage }).catch(
             (error: unknown) => {
                 const remedy = "Install OpenSSH 8.2 or newer, and add it to PATH.";
-                throw signingFailedError(errorCode(error), remedy);
+                throw signingFailedError(keyPath, errorCode(error), remedy);
             },
         );
         if (succeeded) return await readFileTextAsync(`${file}.sig`);
         throw signingFailedError(
+            keyPath,
             messages.at(-1)?.replace(`${folder}/`, "") ?? "no message",
             "Check the path, and the passphrase or PIN. A security key has to be plugged in and touched, and needs OpenSSH 8.2 or newer.",
         );
@@ -36,11 +37,11 @@ export async function signWithSshKeygen(keyPath: string, text: string): Promise<
     }
 }
 
-function signingFailedError(reason: string, remedy: string): PortcullisError {
+function signingFailedError(keyPath: string, reason: string, remedy: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidConfiguration",
         property: "--ssh-key",
-        problem: `ssh-keygen cannot sign with that key (${reason}); nothing was signed.`,
+        problem: `ssh-keygen cannot sign with the key ${keyPath} (${reason}); nothing was signed.`,
         remedy,
     });
 }

@@ -32,7 +32,13 @@ import {
     formatOperationWarning,
     listTokenFacts,
 } from "./display";
-import { loadApproverKey, loadSigningContext, wrongKeyError, type ApproveFlags } from "./flags";
+import {
+    loadApproverKey,
+    loadSigningContext,
+    parseFlagFile,
+    wrongKeyError,
+    type ApproveFlags,
+} from "./flags";
 import { enforceTokenLimit } from "./token-limit";
 import { refuseExistingOutput, writeOutputFile } from "./output";
 import { CLOCK } from "./record";
@@ -66,11 +72,14 @@ async function signForManifest(
     flags: ApproveFlags,
 ): Promise<void> {
     const context = await loadSigningContext(flags);
-    const manifest = readManifest(await readText(manifestPath, "--manifest"));
+    const manifest = await parseFlagFile(manifestPath, "--manifest", readManifest);
     const approvals = await readApprovalFiles(manifestPath);
     const { signer, approver } = await loadApproverKey(flags, context);
     if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError(flags);
-    throwOnViolations(validateTokenSigning(token, manifest, approvals, approver, context), REFUSAL_MESSAGE);
+    throwOnViolations(
+        validateTokenSigning(token, manifest, approvals, approver, context),
+        `${path}: ${REFUSAL_MESSAGE}`,
+    );
     const savePolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
     const tally = tallyApprovals(manifest, approvals, context.policy);
     const facts = [...listManifestFacts(manifest, tally, context.now), ...listTokenFacts(token, context)];
@@ -96,7 +105,10 @@ async function signWithoutManifest(path: string, token: ServiceToken, flags: App
     if (getSignerRole(token.service) === "admin") await assertKeyInPolicy(signer, approver, flags);
     const now = new Date();
     const { tokenLife, accept: accepted } = flags;
-    throwOnViolations(validateToken(token, { now, lifetimeMs: tokenLife, accepted }), REFUSAL_MESSAGE);
+    throwOnViolations(
+        validateToken(token, { now, lifetimeMs: tokenLife, accepted }),
+        `${path}: ${REFUSAL_MESSAGE}`,
+    );
     const facts = [
         ...listTokenFacts(token, { now, tokenLifetimeMs: tokenLife }),
         ["you are", approver] as const,
@@ -127,7 +139,7 @@ async function signRegistration(path: string, file: RegistrationToken, flags: Ap
     const approver = requireUsername(flags);
     const signer = await openSigner(flags, true);
     if (!isApproverKey(signer.publicKey)) throw wrongKeyError(flags);
-    throwOnViolations(validateRegistration(file, approver, flags.accept), REFUSAL_MESSAGE);
+    throwOnViolations(validateRegistration(file, approver, flags.accept), `${path}: ${REFUSAL_MESSAGE}`);
     const facts = [
         ["operation", "register your key, so that you can approve operations"],
         ["administrator", approver],

@@ -18,11 +18,11 @@ import { hsmOperationSchema } from "../../../provider/cloudhsm/operation/operati
 import { OPERATION_FLAGS, getTraits } from "../../../provider/cloudhsm/operation/traits";
 import { policyDigest, readPolicy } from "../../../provider/cloudhsm/quorum/policy";
 import { validateApproval } from "../approve/signing-check";
-import { LIMITS } from "../../../provider/shared/input/limits";
+import { parseFlagFile } from "../approve/flags";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { refuseExistingOutput, writeOutputFile } from "../approve/output";
-import { readText, invalidFlagError } from "../../shared/files";
+import { invalidFlagError } from "../../shared/files";
 import { printJson } from "../../shared/json";
 import { escapeControls } from "../../../provider/shared/text/escape-controls";
 
@@ -52,7 +52,7 @@ export async function runPropose(manifestPath: string, flags: ProposeFlags): Pro
     refuseExistingOutput(manifestPath);
     const cluster = parseFlag("--cluster", clusterIdSchema, flags.cluster);
     const requester = parseFlag("--requester", usernameSchema, flags.requester);
-    const policy = readPolicy(await readText(flags.policy, "--policy", LIMITS.settings));
+    const policy = await parseFlagFile(flags.policy, "--policy", readPolicy);
     const ledger = await readLedgerFile(flags.ledger);
     const operation = parseOperation(flags);
     const now = new Date();

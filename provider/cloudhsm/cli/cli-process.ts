@@ -71,8 +71,16 @@ export class CliProcess {
         return this.#queue.run(async () => {
             // Reject characters that could inject a second command.
             const unsafeWord = words.find((word) => !/^[\w./:@+,=~-]+$/.test(word));
-            if (unsafeWord !== undefined) throw unsafeInputError(JSON.stringify(unsafeWord));
-            if (/\p{Cc}/u.test(password)) throw unsafeInputError("a password with control characters");
+            if (unsafeWord !== undefined)
+                throw unsafeInputError(
+                    JSON.stringify(unsafeWord),
+                    "Use letters, digits and underscores in a name, and a TMPDIR without spaces.",
+                );
+            if (/\p{Cc}/u.test(password))
+                throw unsafeInputError(
+                    "a password with control characters",
+                    "Correct it in the file that PORTCULLIS_CLOUDHSM names.",
+                );
             const response = parseResponse(await this.#sendLine(purpose, words.join(" "), password));
             if (response === undefined) throw unknownResponseError(purpose);
             if (response.error_code === 0) return response.data;

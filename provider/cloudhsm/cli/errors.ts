@@ -43,7 +43,8 @@ const LOGIN_REMEDIES: Remedies = [
 ];
 
 /** Appended to errors that omit the CLI's output, since a bug report needs that output. */
-const TRANSCRIPT_HINT = "To see the CLI's output, set `transcript` in the settings to a file.";
+const TRANSCRIPT_HINT =
+    "To see the CLI's output, set `transcript` to a path, in the file that PORTCULLIS_CLOUDHSM names.";
 
 /**
  * Reports that the HSMs refused an action (`purpose`, such as "list its users"). `text` is the CLI's reason. AWS does
@@ -109,7 +110,7 @@ export function cliNotFoundError(path: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidConfiguration",
         problem: `The CloudHSM CLI could not be started: ${path} does not exist or cannot be run.`,
-        remedy: "Install the CloudHSM CLI of Client SDK 5 on this machine, or set `command` in the settings to its path.",
+        remedy: "Install the CloudHSM CLI of Client SDK 5 on this machine, or set `command` to its path, in the file that PORTCULLIS_CLOUDHSM names.",
     });
 }
 
@@ -118,7 +119,7 @@ export function transcriptError(path: string, error: unknown): PortcullisError {
         code: "InvalidConfiguration",
         property: "transcript",
         problem: `The transcript ${path} cannot be written (${errorCode(error)}). Nothing was started.`,
-        remedy: `${adviseOnFile(error)} Or remove the setting.`,
+        remedy: `${adviseOnFile(error)} Or remove \`transcript\` from the file that PORTCULLIS_CLOUDHSM names.`,
     });
 }
 
@@ -132,11 +133,11 @@ export function scriptNotFoundError(): PortcullisError {
 }
 
 /** Reports a value that cannot be typed safely at the CLI's prompt. `input` describes the value. */
-export function unsafeInputError(input: string): PortcullisError {
+export function unsafeInputError(input: string, remedy: string): PortcullisError {
     return new PortcullisError({
         code: "InvalidInput",
         problem: `Cannot pass ${input} to the CloudHSM CLI: it would read a different command. Nothing has changed.`,
-        remedy: "Use letters, digits and underscores in names, passwords without control characters, and a TMPDIR without spaces.",
+        remedy,
     });
 }
 

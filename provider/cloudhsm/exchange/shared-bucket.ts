@@ -20,7 +20,7 @@ export function openSharedBucket(address: string): SharedFiles {
     const getStore = (): Promise<ObjectStore> => {
         if (bucket === undefined) {
             const problem = `Invalid bucket address: ${address}.`;
-            const remedy = "Use the form s3://bucket/prefix.";
+            const remedy = "Use the form s3://bucket/prefix, in --watch or the setting `rendezvous`.";
             throw new PortcullisError({ code: "InvalidConfiguration", problem, remedy });
         }
         return (cachedStore ??= openS3({ bucket }));

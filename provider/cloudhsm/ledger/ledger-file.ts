@@ -7,6 +7,7 @@ import { anyEncodingFormat, changeFile } from "../../shared/files/store";
 import { LIMITS } from "../../shared/input/limits";
 import { completeLedger, type StoredOperation } from "./completion";
 import { formatNextLine, readLedger, type Ledger, type LedgerEntry, type LedgerEvent } from "./ledger";
+import { withSubject } from "../../shared/errors";
 
 /** Another process may hold the lock for ten minutes while it waits for people to approve an operation. */
 const LOCK_TIMEOUT_MS = 11 * 60_000;
@@ -16,7 +17,8 @@ const FORMAT = anyEncodingFormat(LIMITS.ledger);
 /** Reads the ledger (empty if missing), with the entries that only the state has. Throws if it was altered. */
 export async function readLedgerFile(path: string, stored: readonly StoredOperation[] = []): Promise<Ledger> {
     const bytes = await readBytesIfExists(await locateFile(path), FORMAT.limit);
-    return readLedger(completeLedger(bytes === undefined ? "" : FORMAT.decode(bytes, path), stored));
+    const text = bytes === undefined ? "" : FORMAT.decode(bytes, path);
+    return withSubject(path, () => readLedger(completeLedger(text, stored)));
 }
 
 /** Adds the entries that only the state has to the file, and returns the ledger. Throws if it was altered. */

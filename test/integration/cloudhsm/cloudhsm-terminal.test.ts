@@ -81,7 +81,7 @@ describe("the terminal of the CloudHSM CLI", () => {
         const command = answering({ status: "strange", why: PASSWORD });
         await assert.rejects(
             openSession({ command, login, transcript }),
-            /set `transcript` in the settings to a file/,
+            /set `transcript` to a path, in the file that PORTCULLIS_CLOUDHSM names/,
         );
         const text = readFileSync(transcript, "utf8");
         assert.match(text, /^--- .*Z\naws-cloudhsm > .*Enter password:\n.*"strange","why":"\[password\]"/s);

@@ -78,7 +78,7 @@ describe("a rendezvous in a bucket", function () {
     it("names what is wrong with its address", async () => {
         await assert.rejects(
             openExchange("s3://Quorum").tokens(),
-            /Invalid bucket address: s3:\/\/Quorum\. Use the form s3:\/\/bucket\/prefix\./,
+            /Invalid bucket address: s3:\/\/Quorum\. Use the form s3:\/\/bucket\/prefix, /,
         );
     });
 });

@@ -120,6 +120,9 @@ describe("keys on cards", function () {
         });
         await once(child, "close");
         assert.ok(existsSync(join(folder, "waited")), shown);
-        assert.match(shown, /cannot sign with that key \(Signing manifest failed: .*plugged in and touched/);
+        assert.match(
+            shown,
+            /cannot sign with the key .+ \(Signing manifest failed: .*plugged in and touched/,
+        );
     });
 });

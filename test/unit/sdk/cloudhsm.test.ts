@@ -7,3 +7,9 @@ test("a policy that is not there is named, with what to do", () => {
         /^The approval policy nowhere\/quorum\.json cannot be read \(ENOENT\)\. Write it as /,
     );
 });
+
+test("an invalid policy is named", () => {
+    expect(() => readQuorumPolicy("package.json")).toThrow(
+        /^package\.json: This is not a valid approval policy/,
+    );
+});

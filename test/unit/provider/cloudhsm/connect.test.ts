@@ -85,7 +85,7 @@ describe("the settings of CloudHSM", () => {
         expect(nothing.quorumKey()).toBeUndefined();
         const some = access("{}");
         expect(() => some.openExchange()).toThrow(
-            /Set `rendezvous` in the file that PORTCULLIS_CLOUDHSM names/,
+            /Set `rendezvous` in the file .+ that PORTCULLIS_CLOUDHSM names/,
         );
         expect(() => some.getNewPassword("payments")).toThrow(/Set `newPasswords\.payments`/);
     });
