@@ -168,7 +168,11 @@ export function readVaultToken({ tokenFile }: RestoreFlags, { VAULT_TOKEN, BAO_T
 /** Returns the token if it is safe to send in an HTTP header. */
 function requireValidToken(token: string, property: string): string {
     if (/^[\x21-\x7e]+$/.test(token)) return token;
-    throw invalidSettingError(property, "Invalid token.", "Use only the token, on a single line.");
+    throw invalidSettingError(
+        property,
+        `Invalid token in ${property}.`,
+        "Use only the token, on a single line.",
+    );
 }
 
 /** Reads the credentials for Vault. @throws PortcullisError `InvalidConfiguration`, which never quotes a secret */
@@ -201,7 +205,7 @@ export function readVaultLogin(flags: SaveFlags | DrillFlags): Login {
         "--role-id-file",
         isAmbiguous
             ? "More than one Vault auth method is configured."
-            : "No authentication to Vault configured.",
+            : `No authentication to Vault configured${methods.some(Boolean) ? ": one flag of a pair is missing" : ""}.`,
         `Give exactly one of these: --jwt-role and --jwt-file for JWT; --role-id-file and --secret-id-file for AppRole${kubernetes ? "; --kubernetes-role for Kubernetes" : ""}.`,
     );
 }

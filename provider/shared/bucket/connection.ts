@@ -55,7 +55,7 @@ export async function connectToS3(location: S3Location): Promise<S3Connection> {
         client,
         call: (operation, subject, send) =>
             send().catch((error: unknown) => {
-                throw toStoreError(operation, subject, error, features);
+                throw toStoreError(operation, `${location.bucket}/${subject}`, error, features);
             }),
     };
 }

@@ -42,7 +42,7 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
                 // In Node, the body is a byte stream.
                 for await (const chunk of Body as Readable) yield chunk as Buffer;
             } catch (error) {
-                throw toStoreError("GetObject", key, error, s3);
+                throw toStoreError("GetObject", `${Bucket}/${key}`, error, s3);
             }
         },
         async getText(key) {
@@ -51,20 +51,22 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
                 return await readLimitedText(Body as Readable);
             } catch (error) {
                 if (error instanceof sdk.NoSuchKey) return undefined;
-                throw toStoreError("GetObject", key, error, s3);
+                throw toStoreError("GetObject", `${Bucket}/${key}`, error, s3);
             }
         },
         list: (prefix) => listObjects(s3, prefix),
         async delete(keys) {
             for (const batch of splitIntoBatches(keys, MAX_DELETE_BATCH)) {
                 const Delete = { Objects: batch.map((Key) => ({ Key })), Quiet: true };
-                const { Errors = [] } = await call("DeleteObjects", `${batch.length} objects`, () =>
-                    client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
+                const { Errors = [] } = await call(
+                    "DeleteObjects",
+                    `${batch[0] ?? ""} (1 of ${batch.length} objects)`,
+                    () => client.send(new sdk.DeleteObjectsCommand({ Bucket, Delete })),
                 );
                 const [firstError] = Errors;
                 if (firstError !== undefined) {
                     const { Key = "an object", Code = "no reason given" } = firstError;
-                    throw new StoreFailed("DeleteObjects", Key, { code: Code });
+                    throw new StoreFailed("DeleteObjects", `${Bucket}/${Key}`, { code: Code });
                 }
             }
         },
@@ -83,7 +85,7 @@ async function listObjects(
     for (;;) {
         const params = { Bucket, Prefix: prefix, ContinuationToken: continuationToken };
         const command = new sdk.ListObjectsV2Command(params);
-        const page = await call("ListObjectsV2", `${Bucket}/${prefix}`, () => client.send(command));
+        const page = await call("ListObjectsV2", prefix, () => client.send(command));
         for (const { Key, Size, LastModified } of page.Contents ?? []) {
             if (Key === undefined || Size === undefined || LastModified === undefined) {
                 const message = "an object without name, size or time";
@@ -110,7 +112,10 @@ async function writeOnce(
     } catch (error) {
         if (!(error instanceof Error) || error.name !== "NotImplemented") throw error;
         if ((await listObjects(s3, key)).some((object) => object.key === key))
-            throw new StoreFailed("PutObject", key, { code: "PreconditionFailed", message: "it exists" });
+            throw new StoreFailed("PutObject", `${s3.bucket}/${key}`, {
+                code: "PreconditionFailed",
+                message: "it exists",
+            });
         await send({});
     }
 }

@@ -180,7 +180,7 @@ function getStatusFailure({ status, body }: HttpResponse, options: CallOptions):
 function toCallError(call: string, target: VaultTarget, failure: FailedAttempt): Error {
     const { host } = new URL(target.address);
     return failure.kind === "httpError"
-        ? new VaultRefusal(call, failure.status, failure.serverMessages)
+        ? new VaultRefusal(call, failure.status, failure.serverMessages, host)
         : new VaultUnreachable({ call, host, isPinned: target.caCertificatePem !== undefined, ...failure });
 }
 

@@ -34,11 +34,11 @@ export class VaultRefusal extends VaultCallError {
     /** The server's error messages, with secrets redacted. */
     public readonly serverMessages: readonly string[];
 
-    constructor(call: string, status: number, serverMessages: readonly string[]) {
+    constructor(call: string, status: number, serverMessages: readonly string[], host?: string) {
         super({
             code: "ServiceError",
             call,
-            problem: `The Vault server refused ${call}: HTTP ${status}${serverMessages.length === 0 ? "" : ` (${serverMessages.join("; ")})`}.`,
+            problem: `The Vault server ${host === undefined ? "" : `at ${host} `}refused ${call}: HTTP ${status}${serverMessages.length === 0 ? "" : ` (${serverMessages.join("; ")})`}.`,
             remedy: reportsInvalidCertificate(serverMessages)
                 ? INVALID_CERTIFICATE_REMEDY
                 : getStatusRemedy(status),
@@ -83,7 +83,7 @@ export class VaultUnusableAnswer extends VaultCallError {
             code: "ServiceError",
             call,
             problem: `The answer to ${call} (HTTP ${status}) is not from the Vault API.`,
-            remedy: `Check ${quoteArgument("address")}: it may lead to a proxy or another service.`,
+            remedy: `Check ${quoteArgument("address")} (for a command, VAULT_ADDR): it may lead to a proxy or another service.`,
         });
         this.name = "VaultUnusableAnswer";
     }
@@ -131,9 +131,9 @@ function getUnreachableRemedy(reason: ClientReason): string {
     if (reason === "untrustedServer")
         return (
             chooseWording(
-                `Set ${quoteArgument("caCertificatePem")} to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from ${quoteArgument("address")}, set ${quoteArgument("serverName")} to the certificate's name.`,
+                `Set ${quoteArgument("caCertificatePem")} to the CA that issued the server's certificate (or VAULT_CACERT to its file). If the name in the certificate differs from ${quoteArgument("address")}, set ${quoteArgument("serverName")} (or VAULT_TLS_SERVER_NAME) to the certificate's name.`,
                 `Check that ${quoteArgument("address")} or ${quoteArgument("serverName")} leads to this cluster, and that root-ca.pem or trusted-roots.pem has the nodes' root.`,
             ) + " Verification cannot be disabled."
         );
-    return `Check ${quoteArgument("address")}, and that this machine can reach the private network: a tunnel or peering may be down. Then run again.`;
+    return `Check ${quoteArgument("address")} (for a command, VAULT_ADDR), and that this machine can reach the private network: a tunnel or peering may be down. Then run again.`;
 }

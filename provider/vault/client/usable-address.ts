@@ -25,7 +25,7 @@ export function assertUsableAddress({ address, allowPlainHttp }: VaultAddress): 
         throw invalidSettingError(
             "VAULT_ADDR",
             "Vault's address is not a URL that begins with https:// or http://.",
-            'Write it like "https://vault.example.org:8200".',
+            'Write VAULT_ADDR, or --vault-address if you gave it, like "https://vault.example.org:8200".',
         );
     }
     if (route !== "exposed" || allowPlainHttp === true) return;

@@ -71,7 +71,7 @@ export function getSearchError(
     if (leader === undefined) {
         if (!isTimedOut) return undefined;
         return new SnapshotRefused(
-            "The cluster has no active node.",
+            `The cluster at ${address} has no active node.`,
             "Check that enough nodes are running and unsealed to elect one. Then run again.",
         );
     }

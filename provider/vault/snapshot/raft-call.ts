@@ -58,7 +58,7 @@ export function startRaftCall(
             // If the body is cut off, report the status without the server's messages.
             const body = await readErrorBody(response).catch(() => "");
             return explainMissingEndpoint(
-                new VaultRefusal(call, response.statusCode ?? 0, parseErrorMessages(body, [token])),
+                new VaultRefusal(call, response.statusCode ?? 0, parseErrorMessages(body, [token]), url.host),
             );
         },
     };

@@ -1,6 +1,7 @@
 /** Parses and formats Vault's `seal` block. Parsing is strict, so that a file cannot inject other configuration. */
 import { tryParseJson } from "../../../../provider/shared/json";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
+import { nameProperty } from "../../../../provider/shared/text/naming";
 
 /** A `seal` or `plugin` block: a type and scalar settings. */
 export interface SealBlock {
@@ -45,13 +46,13 @@ export function parseSealFile(text: string): SealFile {
         } else if (seal === undefined) break;
         else throw sealFileError("has text after its seal block");
     }
-    if (seal === undefined) throw sealFileError("does not begin with a seal block");
+    if (seal === undefined) throw sealFileError("does not begin with a seal block", SHAMIR_REMEDY);
     requireAutoUnseal(seal);
     if (plugin === undefined) return { seal };
     if (plugin.type !== seal.type)
         throw invalidSettingError(
             "--seal-file",
-            `The file in --seal-file has a plugin block whose type differs from the seal's: "${plugin.type}", not "${seal.type}".`,
+            `The file in ${nameProperty("--seal-file")} has a plugin block whose type differs from the seal's: "${plugin.type}", not "${seal.type}".`,
             `Copy the block \`plugin "kms" "${seal.type}"\` from the cluster's configuration. If it has none, remove the plugin block.`,
         );
     const settings = new Map(plugin.settings);
@@ -89,7 +90,8 @@ function requireAutoUnseal({ type, settings }: SealBlock): void {
     const disabled = settings.some(
         ([name, value]) => name === "disabled" && !/^"?(?:false|0)"?$/i.test(value),
     );
-    if (type === "shamir" || disabled) throw sealFileError("has a seal that does not unseal by itself");
+    if (type === "shamir" || disabled)
+        throw sealFileError("has a seal that does not unseal by itself", SHAMIR_REMEDY);
 }
 
 export function formatSealBlock({ type, settings }: SealBlock): string {
@@ -131,10 +133,14 @@ function createScanner(text: string): Scanner {
     };
 }
 
-function sealFileError(problem: string): Error {
+const SHAMIR_REMEDY =
+    " A snapshot that is sealed with Shamir keys cannot be tested by a drill: restore it to a spare server with --force-shamir.";
+
+function sealFileError(problem: string, note = ""): Error {
     return invalidSettingError(
         "--seal-file",
-        `The file in --seal-file ${problem}.`,
-        'Use exactly the block `seal "awskms" { … }` from the cluster\'s own configuration, or that of another auto-unseal, with plain settings. The only other content allowed is the `plugin "kms"` block and `plugin_directory`. A snapshot that is sealed with Shamir keys cannot be tested by a drill: restore it to a spare server with --force-shamir.',
+        `The file in ${nameProperty("--seal-file")} ${problem}.`,
+        'Use exactly the block `seal "awskms" { … }` from the cluster\'s own configuration, or that of another auto-unseal, with plain settings. The only other content allowed is the `plugin "kms"` block and `plugin_directory`.' +
+            note,
     );
 }

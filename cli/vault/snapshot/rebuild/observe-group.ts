@@ -44,7 +44,7 @@ export async function readDeclaredSettings(
     throw invalidSettingError(
         "--group",
         `The Auto Scaling group ${name} was not created by VaultCluster. Nothing was changed.`,
-        "Give the cluster's `clusterName`, which defaults to the component's name.",
+        "Set --group to the cluster's `clusterName`, which defaults to the component's name.",
     );
 }
 
@@ -56,7 +56,7 @@ export async function observeGroup(aws: AwsApi, name: string): Promise<Omit<Situ
     const group = await describeGroup(aws, name);
     const [instances, healthyIds, volumeSnapshots] = await Promise.all([
         describeInstances(aws, name),
-        listHealthyTargets(aws, group.TargetGroupARNs?.[0]),
+        listHealthyTargets(aws, name, group.TargetGroupARNs?.[0]),
         listVolumeSnapshots(aws, name),
     ]);
     return {
@@ -84,7 +84,7 @@ async function describeGroup(aws: AwsApi, name: string): Promise<AutoScalingGrou
     throw invalidSettingError(
         "--group",
         `There is no Auto Scaling group ${JSON.stringify(name)} in ${aws.region}.`,
-        "Give the cluster's `clusterName`, and check the AWS account and --group-region. If the group is gone, deploy VaultCluster first.",
+        "Set --group to the cluster's `clusterName`, and check the AWS account and --group-region. If the group is gone, deploy VaultCluster first.",
     );
 }
 
@@ -105,6 +105,7 @@ async function describeInstances(aws: AwsApi, name: string): Promise<readonly In
 
 async function listHealthyTargets(
     aws: AwsApi,
+    name: string,
     TargetGroupArn: string | undefined,
 ): Promise<readonly string[]> {
     const answer =
@@ -113,7 +114,7 @@ async function listHealthyTargets(
     if (!answer) {
         throw invalidSettingError(
             "--group",
-            "The Auto Scaling group has no target group, so no load balancer reaches its nodes.",
+            `The Auto Scaling group ${name} has no target group, so no load balancer reaches its nodes.`,
             "Deploy VaultCluster again with `pulumi up --refresh`, and run this again.",
         );
     }

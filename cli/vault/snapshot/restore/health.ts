@@ -19,12 +19,12 @@ export async function requireUnsealed(vault: VaultTarget): Promise<Health> {
     }
     if (sawInitialisedNode) {
         throw new SnapshotRefused(
-            "The server is sealed, so it cannot restore a snapshot. Nothing was sent.",
+            `The server at ${vault.address} is sealed, so it cannot restore a snapshot. Nothing was sent.`,
             "Unseal the server, and run again. If it should unseal by itself, its log says why it cannot use its seal key.",
         );
     }
     throw new SnapshotRefused(
-        "The server is not initialised, so it cannot restore a snapshot. Nothing was sent.",
+        `The server at ${vault.address} is not initialised, so it cannot restore a snapshot. Nothing was sent.`,
         "Initialise the server with the snapshot's seal, and restore with the new root token. The restore invalidates that token.",
     );
 }

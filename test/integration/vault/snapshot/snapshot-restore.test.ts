@@ -297,12 +297,12 @@ describe("a snapshot that is restored", function () {
             targets.push({ server: empty, token: "", gate, sent: () => 0 });
             const run = await restore({ gate, token: same.token });
             assert.equal(run.code, 1, run.err);
-            assert.match(String(run.events.at(-1)?.problem), /The server is not initialised/);
+            assert.match(String(run.events.at(-1)?.problem), /The server at \S+ is not initialised/);
 
             await sealVault(same.server.url, same.token);
             const sealed = await restore(same);
             assert.equal(sealed.code, 1, sealed.err);
-            assert.match(String(sealed.events.at(-1)?.problem), /The server is sealed/);
+            assert.match(String(sealed.events.at(-1)?.problem), /The server at \S+ is sealed/);
             assert.equal(same.sent(), before);
         });
     });

@@ -222,7 +222,9 @@ describe("errors", () => {
             "bad token [secret] and [secret]",
             "x".repeat(300),
         ]);
-        expect((error as VaultRefusal).message).toMatch(/^The Vault server refused POST sys\/x: HTTP 400/);
+        expect((error as VaultRefusal).message).toMatch(
+            /^The Vault server at \S+:\d+ refused POST sys\/x: HTTP 400/,
+        );
     });
 
     test("of answers that are none of the API's hold nothing of them", async () => {

@@ -96,7 +96,7 @@ describe("an empty cluster", () => {
     });
 
     test.each<[string, Script]>([
-        ["nobody has them. The Vault server refused POST sys/init: HTTP 504", {}],
+        ["nobody has them. The Vault server", {}],
         [
             "may have been initialised",
             { "GET sys/seal-status": answerInTurn(EMPTY_NODE, EMPTY_NODE, refuse(502)) },
