@@ -1,5 +1,5 @@
 /** Reads a rotated SSH key from AWS Secrets Manager, using the AWS SDK's default credentials. */
-import { PortcullisError } from "../../../provider/shared/errors";
+import { PortcullisError, withSubject } from "../../../provider/shared/errors";
 import { describeAwsError, explainAwsFailure } from "../../../provider/shared/https/aws-client";
 import type { CertifiedKey } from "../../../workloads/ssh/certificates/certified-key";
 import { buildAwsClientOptions } from "../../../workloads/ssh/lambda/client-options";
@@ -50,7 +50,7 @@ export async function openSecret(secretId: string, region = parseRegion(secretId
             const response = await client.send(command).catch((error: unknown) => {
                 throw secretReadError(secretId, error);
             });
-            return parseRotatedKey(response.SecretString);
+            return withSubject(secretId, () => parseRotatedKey(response.SecretString));
         },
         readRotation: async () => {
             try {

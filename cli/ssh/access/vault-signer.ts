@@ -88,7 +88,7 @@ export function listAuthorities(keys: readonly KeyRecord[]): { names: string[]; 
     throw new PortcullisError({
         code: "ServiceError",
         problem: "None of this signer's CAs has been sent to the workers yet.",
-        remedy: "Run `pulumi up` on the stack of SshCertificates, and use the signer's name from its outputs.",
+        remedy: "Run `pulumi up` on the stack of SshCertificates, and use its output `signer`.",
     });
 }
 

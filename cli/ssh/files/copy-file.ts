@@ -48,7 +48,10 @@ export async function copyFile({ source, target, mode }: FileToCopy, options: Co
     signal.throwIfAborted();
     const existing = await to.stat(target);
     if (existing !== undefined && existing.kind !== "file")
-        throw invalidPathError(`${target} exists, and is not a file.`);
+        throw invalidPathError(
+            `${target} exists, and is not a file.`,
+            "Move it away, or choose another target.",
+        );
     const onCopied = (copied: number): void => {
         onProgress({ copied });
     };
@@ -65,8 +68,8 @@ export async function copyFile({ source, target, mode }: FileToCopy, options: Co
     onProgress({ files: 1 });
 }
 
-export function invalidPathError(problem: string): PortcullisError {
-    return new PortcullisError({ code: "InvalidInput", problem, remedy: "Correct the path." });
+export function invalidPathError(problem: string, remedy = "Correct the path."): PortcullisError {
+    return new PortcullisError({ code: "InvalidInput", problem, remedy });
 }
 
 /** Creates a new file by writing a draft and renaming it, so that an incomplete file never has the target's name. */

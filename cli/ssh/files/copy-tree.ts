@@ -20,12 +20,18 @@ export async function copyTrees(
     const { from, to } = options;
     const isTargetFolder = (await to.stat(target))?.kind === "folder";
     if (!isTargetFolder && (targetMustBeFolder || sources.length > 1 || target.endsWith("/")))
-        throw invalidPathError(`${target} is not a folder.`);
+        throw invalidPathError(
+            `${target} is not a folder.`,
+            "Create that folder first, or correct the path.",
+        );
     for (const source of sources) {
         await tryCopyStep(source, options, async () => {
             const name = from.basename(source);
             if (isTargetFolder && name !== "." && !to.isValidName(name))
-                throw invalidPathError(`${JSON.stringify(name)} is not a valid file name in ${target}.`);
+                throw invalidPathError(
+                    `${JSON.stringify(name)} is not a valid file name in ${target}.`,
+                    "Give the target a name of its own.",
+                );
             await copyTree(source, isTargetFolder ? to.join(target, name) : target, options);
         });
     }
@@ -65,7 +71,8 @@ async function prepareTree(
     const { from, to, onProgress } = options;
     const sourceInfo = await from.stat(source);
     if (sourceInfo === undefined) throw await missingSourceError(source, from);
-    if (sourceInfo.kind === "other") throw invalidPathError(`${source} is neither a file nor a folder.`);
+    if (sourceInfo.kind === "other")
+        throw invalidPathError(`${source} is neither a file nor a folder.`, "Leave it out of the copy.");
     if (sourceInfo.kind === "file") {
         onProgress({ found: sourceInfo.size });
         listing.files.push({ source, target, mode: sourceInfo.mode });
@@ -73,14 +80,20 @@ async function prepareTree(
     }
     const realPath = from.join(await from.resolve(source), "/");
     if (ancestors.some((folder) => folder.startsWith(realPath)))
-        throw invalidPathError(`${source} is a link to a folder that contains it.`);
+        throw invalidPathError(
+            `${source} is a link to a folder that contains it.`,
+            "Remove the link, or leave it out of the copy.",
+        );
     const targetInfo = await to.stat(target);
     if (targetInfo === undefined) {
         // Keep the folder writable during the copy. `copyTree` sets its final mode.
         await to.makeFolder(target, sourceInfo.mode | 0o700);
         listing.newFolders.push({ source, target, mode: sourceInfo.mode });
     } else if (targetInfo.kind !== "folder")
-        throw invalidPathError(`${target} is not a folder, but ${source} is.`);
+        throw invalidPathError(
+            `${target} is not a folder, but ${source} is.`,
+            "Move it away, or choose another target.",
+        );
     const earlierNames = new Set<string>();
     for (const name of await from.list(source)) {
         const childPath = from.join(source, name);
@@ -89,6 +102,7 @@ async function prepareTree(
             if (/^\.{0,2}$/.test(name) || !to.isValidName(name))
                 throw invalidPathError(
                     `${source} contains ${JSON.stringify(name)}, which is not a valid file name.`,
+                    "Rename it.",
                 );
             // Names that are not valid UTF-8 can decode to the same string, and cannot then be told apart.
             if (hasUndecodedBytes(name) && earlierNames.has(name)) throw nonUtf8NameError(childPath);
@@ -100,10 +114,11 @@ async function prepareTree(
 }
 
 async function missingSourceError(path: string, side: CopySide): Promise<Error> {
-    if ((await side.followLink(path)) !== undefined) return invalidPathError(`${path} is a broken link.`);
+    if ((await side.followLink(path)) !== undefined)
+        return invalidPathError(`${path} is a broken link.`, "Repair or remove the link.");
     return hasUndecodedBytes(path) ? nonUtf8NameError(path) : invalidPathError(`${path} does not exist.`);
 }
 
 function nonUtf8NameError(path: string): Error {
-    return invalidPathError(`${path} has a name that is not UTF-8: rename it, or use scp.`);
+    return invalidPathError(`${path} has a name that is not UTF-8.`, "Rename it, or use scp.");
 }

@@ -37,7 +37,10 @@ export async function transferBytes(
             for (let copied = 0; copied < chunk.length;) {
                 signal?.throwIfAborted();
                 const bytesRead = await input.read(chunk.subarray(copied), start + copied);
-                if (bytesRead === 0) throw new Error(`${source} became shorter while it was copied.`);
+                if (bytesRead === 0)
+                    throw new Error(
+                        `${source} became shorter while it was copied. Copy it again once nothing writes to it.`,
+                    );
                 await output.write(chunk.subarray(copied, copied + bytesRead), start + copied);
                 copied += bytesRead;
                 onCopied?.(bytesRead);

@@ -33,7 +33,7 @@ export function parseRoute({ jump = [], proxyCommand }: RouteFlags, workers: rea
     if (hops.slice(0, userHops.length).some((hop) => typeof hop !== "string"))
         throw routeError("--jump lists a worker before another host.", "List your own jump hosts first.");
     if (new Set(workerHops.map(({ id }) => id)).size < workerHops.length)
-        throw routeError("A worker is named twice as a jump host.", "Name it once.");
+        throw routeError("A worker is named twice as a jump host in --jump.", "Name it once.");
     if (proxyCommand !== undefined && userHops.length > 0) {
         throw routeError(
             "--proxy-command cannot be combined with a jump host that is not a worker.",
@@ -120,7 +120,8 @@ function parseHop(argument: string, workers: readonly WorkerRecord[]): string | 
         );
     }
     const [, host, ipv6, port] = overrideMatch;
-    if (Number(port) > 65_535) throw routeError(`${port} is not a port.`, "Use a port number up to 65535.");
+    if (Number(port) > 65_535)
+        throw routeError(`--jump ${argument}: ${port} is not a port.`, "Use a port number up to 65535.");
     return {
         ...worker,
         login: { ...login, address: host ?? ipv6 ?? login.address, port: Number(port ?? login.port) },

@@ -67,7 +67,7 @@ describe("portcullis ssh without a key", function () {
         );
         assert.equal(
             await told("other", CREDENTIALS),
-            "portcullis: The secret does not contain a rotated SSH key. Use the `secretArn` of an SshKeyRotation. If its secret was edited, move the label AWSCURRENT back to the version before the edit.\n",
+            "portcullis: other: The secret does not contain a rotated SSH key. Use the `secretArn` of an SshKeyRotation. If its secret was edited, move the label AWSCURRENT back to the version before the edit.\n",
         );
     });
 
