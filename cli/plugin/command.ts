@@ -34,12 +34,15 @@ async function runPlugin({ yes = false, json = false }: { yes?: boolean; json?: 
     };
     const projectFolder = findUpwards(process.cwd(), "Pulumi.yaml");
     if (projectFolder === undefined)
-        throw configurationError("No Pulumi.yaml found here.", "Run this in the folder of a Pulumi project.");
+        throw configurationError(
+            `No Pulumi.yaml found in ${process.cwd()} or above it.`,
+            "Run this in the folder of a Pulumi project.",
+        );
     const copy = findCopy(projectFolder);
     const packageFolder = copy && findStableLink(projectFolder, copy);
     if (packageFolder === undefined) {
         throw configurationError(
-            `${PACKAGE_PATH} is not installed for this project.`,
+            `${PACKAGE_PATH} is not installed for the project in ${projectFolder}.`,
             `Add it to the project's own dependencies, as ${locatePage("docs/start/install.md")} describes.`,
         );
     }

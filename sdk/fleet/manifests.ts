@@ -149,7 +149,7 @@ function validateForOperator({ source: { git }, backend, accounts }: Fleet): Git
         throw invalidInputError(
             "backend",
             "A `file://` backend would be lost with the pod that wrote it.",
-            "Use a backend that the cluster can reach.",
+            "Set `backend` in the fleet file to one that the cluster can reach, such as s3://<bucket>.",
         );
     }
     const [nestedPath] = accounts.flatMap(({ name, structuredConfig = {} }) =>

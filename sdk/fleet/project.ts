@@ -79,7 +79,10 @@ function readProject(workDir: string): FleetProject {
         code: "InvalidInput",
         property: "source.workDir",
         problem: `There is no project in ${workDir}: ${parsed === undefined ? "it has no Pulumi.yaml" : "its Pulumi.yaml has no name"}.`,
-        remedy: "Give the folder of a Pulumi project.",
+        remedy:
+            parsed === undefined
+                ? "Set `source.workDir` to the folder of a Pulumi project."
+                : "Add `name` to that file.",
     });
 }
 
@@ -96,7 +99,7 @@ export async function loadProgram(path: string): Promise<PulumiFn> {
             code: "InvalidInput",
             property: "source.program",
             problem: `The program ${path} cannot be loaded: ${cause instanceof Error ? cause.message : String(cause)}.`,
-            remedy: "Give a module that Node can load directly.",
+            remedy: "Correct that, or set `source.program` to a module that Node can load directly.",
             cause,
         });
     }

@@ -7,6 +7,7 @@ import { InputRefused, LIMITS } from "../../provider/shared/input/limits";
 import { getLineNumber, parseYamlDocument, yamlDocumentToValue } from "../../provider/shared/input/yaml";
 import type { Fleet } from "./fleet";
 import { parseFleet } from "./schema";
+import { adviseOnFile, errorCode } from "../../provider/shared/error-code";
 
 /**
  * Reads and validates a fleet file. Relative paths in it are resolved against the file's folder.
@@ -24,10 +25,8 @@ function readFleetFile(path: string): unknown {
         throw new PortcullisError({
             code: "InvalidInput",
             property: path,
-            problem: `The fleet file ${path} ${isInvalidContent ? cause.reason : "cannot be read"}.`,
-            remedy: isInvalidContent
-                ? `${cause.remedy} Nothing has been done.`
-                : "Give the path of a YAML or JSON file that describes the fleet.",
+            problem: `The fleet file ${path} ${isInvalidContent ? cause.reason : `cannot be read (${errorCode(cause)})`}.`,
+            remedy: isInvalidContent ? `${cause.remedy} Nothing has been done.` : adviseOnFile(cause),
             cause,
         });
     }

@@ -36,8 +36,15 @@ const SECRET_KEYWORD = /secret|password|passphrase|token|private.?key|credential
 const LOCATION_SUFFIX = /(file|path|provider|name|arn|url|uri)$/i;
 
 const secretRefSchema = z.strictObject({
-    name: z.string().regex(NAME_PATTERNS.objectTemplate, "Invalid name of a Kubernetes Secret."),
-    key: z.string().regex(NAME_PATTERNS.secretKey, "Invalid key of a Kubernetes Secret."),
+    name: z
+        .string()
+        .regex(
+            NAME_PATTERNS.objectTemplate,
+            "Invalid name of a Kubernetes Secret. Use a-z, 0-9, dots and hyphens.",
+        ),
+    key: z
+        .string()
+        .regex(NAME_PATTERNS.secretKey, "Invalid key of a Kubernetes Secret. Use letters, digits and . _ -"),
 });
 
 const scalarSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
@@ -136,11 +143,27 @@ const urlSchema = z.string().refine((text) => !URL.parse(text)?.password, {
 
 const settingsShape = {
     config: z
-        .record(z.string().regex(NAME_PATTERNS.configKey, "Invalid configuration key."), z.unknown())
+        .record(
+            z
+                .string()
+                .regex(
+                    NAME_PATTERNS.configKey,
+                    "Invalid configuration key. Use the form name or namespace:name.",
+                ),
+            z.unknown(),
+        )
         .transform((values, context) => mapValues(values, (value, key) => parseSetting(value, key, context)))
         .default({}),
     environment: z
-        .record(z.string().regex(NAME_PATTERNS.variable, "Invalid variable name."), z.unknown())
+        .record(
+            z
+                .string()
+                .regex(
+                    NAME_PATTERNS.variable,
+                    "Invalid variable name. Use letters, digits and _, without a digit first.",
+                ),
+            z.unknown(),
+        )
         .transform((values, context) => mapValues(values, (value, key) => parseValue(value, [key], context)))
         .default({}),
 };
@@ -160,7 +183,9 @@ const gitSchema = z
         error: "Give either `commit` or `branch`.",
     });
 
-const objectNameSchema = z.string().regex(NAME_PATTERNS.object, "Invalid name of a Kubernetes object.");
+const objectNameSchema = z
+    .string()
+    .regex(NAME_PATTERNS.object, "Invalid name of a Kubernetes object. Use a-z, 0-9, dots and hyphens.");
 
 const accountSchema = z.strictObject({
     name: z

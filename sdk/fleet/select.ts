@@ -2,6 +2,7 @@
 import { PortcullisError } from "../../provider/shared/errors";
 import { compileWildcards } from "../../provider/shared/text/wildcards";
 import type { FleetAccount } from "./fleet";
+import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 
 /**
  * Returns the accounts whose name matches any pattern, in the fleet's order, or all accounts if there is no pattern. In
@@ -20,7 +21,10 @@ export function selectAccounts(
             code: "InvalidInput",
             property: "only",
             problem: `No account matches "${unmatched.pattern}".`,
-            remedy: "Use names from the fleet file; * and ? are wildcards.",
+            remedy: `Give --only names from the fleet file (${joinNamesTruncated(
+                accounts.map(({ name }) => name),
+                5,
+            )}); * and ? are wildcards.`,
         });
     }
     return accounts.filter(({ name }) => matchers.some(({ regExp }) => regExp.test(name)));

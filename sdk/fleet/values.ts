@@ -7,6 +7,7 @@ import { readFileBytes } from "../../provider/shared/input/file-text";
 import { InputRefused, LIMITS } from "../../provider/shared/input/limits";
 import { formatTruncatedList } from "../../provider/shared/text/shorten";
 import { decodeText } from "../../provider/shared/input/encoding";
+import { errorCode } from "../../provider/shared/error-code";
 
 export interface ResolvedValue {
     readonly value: string;
@@ -92,6 +93,8 @@ export function resolveValue(
         );
         return text === "" ? `The file ${file} is empty.` : { value: text, secret: true };
     } catch (error) {
-        return error instanceof InputRefused ? error.problem : `The file ${file} cannot be read.`;
+        return error instanceof InputRefused
+            ? error.problem
+            : `The file ${file} cannot be read (${errorCode(error)}).`;
     }
 }

@@ -23,7 +23,9 @@ const provider: Provider = {
         const entry = COMPONENTS.get(componentName);
         const componentSchema = schema.resources[type];
         if (entry === undefined || componentSchema === undefined)
-            throw new Error(`This version of pulumi-portcullis has no component "${type}".`);
+            throw new Error(
+                `This version of pulumi-portcullis has no component "${type}". Install the version that the program's SDK was generated from.`,
+            );
         // Pulumi YAML silently drops a map entry with no value (a bare `key:`), so search the project file for those.
         const emptyEntries = findEmptyEntries(schema, project.resources, type, name);
         if (emptyEntries.length > 0) throw invalidArgsError(componentName, name, emptyEntries);

@@ -156,7 +156,9 @@ export function parseUrn(urn: string): { readonly token: string; readonly label:
 
 export function getTypeDeclaration(token: string): TypeDeclaration {
     if (Object.hasOwn(RESOURCE_TYPES, token)) return RESOURCE_TYPES[token as TypeToken];
-    throw new Error(`This version of pulumi-portcullis has no resource "${token}".`);
+    throw new Error(
+        `This version of pulumi-portcullis has no resource "${token}". Install the version that the program or the state was made with.`,
+    );
 }
 
 /** Rejects if the operation exceeds `customTimeouts`, which Pulumi leaves to providers to enforce. 0 means no timeout. */

@@ -163,6 +163,6 @@ function assertAllAdmitted({ identities }: AccessReport): void {
     throw new PortcullisError({
         code: "ProofFailed",
         problem: `Not every identity is admitted: ${joinNamesTruncated(names, 10)}.`,
-        remedy: "The report shows which rule refuses whom, and why.",
+        remedy: "The report shows which rule refuses whom, and why. Change that rule, or the identity's certificate or address.",
     });
 }

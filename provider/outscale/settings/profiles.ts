@@ -194,7 +194,8 @@ function parseProfileValues(profile: unknown, label: string): Readonly<Record<st
     if (!parsed.success) {
         const path = parsed.error.issues[0]?.path.join(".") ?? "";
         const name = path === "" ? label : `${path} of ${label}`;
-        const remedy = "Use the format in OUTSCALE's documentation.";
+        const remedy =
+            'Write a profile as in {"access_key": "…", "secret_key": "…", "region": "eu-west-2", "https": true, "endpoints": {"api": "…"}}.';
         return rejectSetting(name, `The value of ${name} has the wrong type.`, remedy);
     }
     const { endpoints, client_certificate: _files, https, protocol, host, ...otherValues } = parsed.data;

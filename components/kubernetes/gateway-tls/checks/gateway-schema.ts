@@ -65,7 +65,10 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
         namespace: namespaceField,
         gatewayClassName: textField(isSubdomain, `Invalid class name. ${CLASS_REMEDY}`),
         parentGateway: schemaFor<ParentGatewayArgs>().fields({
-            name: textField(isSubdomain, "Invalid Gateway name."),
+            name: textField(
+                isSubdomain,
+                "Invalid Gateway name. Use the name of an existing Gateway, without its namespace.",
+            ),
             namespace: namespaceField,
         }),
         addresses: z.array(addressSchema).check(limitCount(MAX_ADDRESSES)),

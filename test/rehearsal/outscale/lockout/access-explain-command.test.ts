@@ -283,7 +283,7 @@ describe("portcullis access explain", () => {
         assert.match(other.out, /^ {2}net +in part /m);
         assert.equal(
             other.err,
-            'portcullis: Not every identity is admitted: "net" (refused). The report shows which rule refuses whom, and why.\n',
+            'portcullis: Not every identity is admitted: "net" (refused). The report shows which rule refuses whom, and why. Change that rule, or the identity\'s certificate or address.\n',
         );
         const nobody = await explain(args);
         assert.deepEqual(

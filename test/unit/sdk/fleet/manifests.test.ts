@@ -151,7 +151,7 @@ test.each<[what: string, given: FleetDescription, message: string]>([
     [
         "a backend in the pod",
         { source: { git }, backend: "file://~", accounts: [{ name: "a" }] },
-        "A `file://` backend would be lost with the pod that wrote it. Use a backend that the cluster can reach.",
+        "A `file://` backend would be lost with the pod that wrote it. Set `backend` in the fleet file to one that the cluster can reach, such as s3://<bucket>.",
     ],
     [
         "secrets that only the driver could read",

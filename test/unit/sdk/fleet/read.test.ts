@@ -89,7 +89,7 @@ test("names the file in what is wrong in it, and says where one is missing", () 
         `${path} is not valid. accounts: Give at least one account. Nothing has been done.`,
     );
     expect(() => readFleet(join(folder, "none.yaml"))).toThrow(
-        `The fleet file ${join(folder, "none.yaml")} cannot be read.`,
+        `The fleet file ${join(folder, "none.yaml")} cannot be read (ENOENT).`,
     );
 });
 

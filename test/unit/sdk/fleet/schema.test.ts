@@ -115,12 +115,17 @@ test.each<[what: string, given: unknown, path: string, reason: string]>([
         "accounts[1].stack",
         'accounts[0] already has the stack "a". Give each account its own.',
     ],
-    ["a bad key", one({ config: { "a b": "c" } }), "accounts[0].config.a b", "Invalid configuration key."],
+    [
+        "a bad key",
+        one({ config: { "a b": "c" } }),
+        "accounts[0].config.a b",
+        "Invalid configuration key. Use the form name or namespace:name.",
+    ],
     [
         "a bad variable",
         one({ environment: { "A-B": "c" } }),
         "accounts[0].environment.A-B",
-        "Invalid variable name.",
+        "Invalid variable name. Use letters, digits and _, without a digit first.",
     ],
     [
         "a misspelt reference",

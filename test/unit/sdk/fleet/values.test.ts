@@ -70,7 +70,7 @@ test("names all that is missing, and shows none of what is there", () => {
         problem: [
             "Secrets are missing. a.config.unset: The variable UNSET is not set.",
             "a.config.blank: The variable BLANK is not set.",
-            `a.config.nowhere: The file ${join(folder, "nowhere")} cannot be read.`,
+            `a.config.nowhere: The file ${join(folder, "nowhere")} cannot be read (ENOENT).`,
             `a.config.empty: The file ${join(folder, "empty")} is empty.`,
             "a.environment.REF: Only a `secretRef` is given, which only the Kubernetes operator reads. Add an `environment` or a `file`.",
         ].join("\n"),

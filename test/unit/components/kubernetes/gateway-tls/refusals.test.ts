@@ -291,7 +291,10 @@ test("all faults are said at once, with the component's name", () => {
 });
 
 test.each([
-    [{ parentGateway: { name: "Edge" } }, "parentGateway.name: Invalid Gateway name."],
+    [
+        { parentGateway: { name: "Edge" } },
+        "parentGateway.name: Invalid Gateway name. Use the name of an existing Gateway, without its namespace.",
+    ],
     [
         { parentGateway: { name: "edge", namespace: "Infra" } },
         "parentGateway.namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.",
