@@ -46,7 +46,7 @@ import { requireAcceptedPolicy } from "./trust";
 import { printMessage } from "./print";
 import { invalidInput, tryOrUndefined } from "../../../provider/shared/errors";
 
-const REFUSAL_MESSAGE = "The token is refused, and nothing was signed";
+const formatRefusal = (path: string) => `${path}: The token is refused, and nothing was signed`;
 
 export async function approveToken(path: string, text: string, flags: ApproveFlags): Promise<void> {
     refuseExistingOutput(flags.out);
@@ -78,7 +78,7 @@ async function signForManifest(
     if (!canSignTokens(signer.publicKey, approver, context.policy)) throw wrongKeyError(flags);
     throwOnViolations(
         validateTokenSigning(token, manifest, approvals, approver, context),
-        `${path}: ${REFUSAL_MESSAGE}`,
+        formatRefusal(path),
     );
     const savePolicy = await requireAcceptedPolicy(manifest.cluster, context.policy, flags);
     const tally = tallyApprovals(manifest, approvals, context.policy);
@@ -105,10 +105,7 @@ async function signWithoutManifest(path: string, token: ServiceToken, flags: App
     if (getSignerRole(token.service) === "admin") await assertKeyInPolicy(signer, approver, flags);
     const now = new Date();
     const { tokenLife, accept: accepted } = flags;
-    throwOnViolations(
-        validateToken(token, { now, lifetimeMs: tokenLife, accepted }),
-        `${path}: ${REFUSAL_MESSAGE}`,
-    );
+    throwOnViolations(validateToken(token, { now, lifetimeMs: tokenLife, accepted }), formatRefusal(path));
     const facts = [
         ...listTokenFacts(token, { now, tokenLifetimeMs: tokenLife }),
         ["you are", approver] as const,
@@ -139,7 +136,7 @@ async function signRegistration(path: string, file: RegistrationToken, flags: Ap
     const approver = requireUsername(flags);
     const signer = await openSigner(flags, true);
     if (!isApproverKey(signer.publicKey)) throw wrongKeyError(flags);
-    throwOnViolations(validateRegistration(file, approver, flags.accept), `${path}: ${REFUSAL_MESSAGE}`);
+    throwOnViolations(validateRegistration(file, approver, flags.accept), formatRefusal(path));
     const facts = [
         ["operation", "register your key, so that you can approve operations"],
         ["administrator", approver],
