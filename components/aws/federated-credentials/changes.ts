@@ -37,7 +37,7 @@ import {
     type PolicyInputs,
 } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
-import { findStrandedDeployers } from "./stranded-roles";
+import { findStrandedDeployers } from "./stack-policies/stranded-roles";
 import { selectTrust, type PartlyKnownTrust } from "./trust";
 import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 

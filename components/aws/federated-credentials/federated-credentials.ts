@@ -9,7 +9,7 @@ import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import { declareSignIn } from "./changes";
 import { FEDERATION_TYPE, type FederationContext } from "./context";
-import { reviewEarlyWrites } from "./early-writes";
+import { reviewEarlyWrites } from "./stack-policies/early-writes";
 import { listRecordedPolicies } from "./attachments";
 import { createPolicyReader } from "../../shared/state/stack-policies";
 import { createRoleLookup } from "./deployer";

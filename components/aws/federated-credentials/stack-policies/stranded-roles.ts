@@ -1,11 +1,11 @@
 /** Decides what roles are left with once Pulumi has written the stack's policies, and none of the component's yet. */
-import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
-import { parseAttempt } from "../../../provider/shared/access/attempt";
-import type { Removal } from "../../../provider/shared/access/removals";
-import { allowsAction } from "../../../provider/shared/access/rights";
-import type { DeployedChild } from "../../shared/state/find-deployment";
-import { filterRoles } from "./deployed-access";
-import { describeDeployedRights, describeRights, listDocuments, type Documents, type Rights } from "./rights";
+import { ATTEMPT_TYPE } from "../../../../provider/engine/engine-names";
+import { parseAttempt } from "../../../../provider/shared/access/attempt";
+import type { Removal } from "../../../../provider/shared/access/removals";
+import { allowsAction } from "../../../../provider/shared/access/rights";
+import type { DeployedChild } from "../../../shared/state/find-deployment";
+import { filterRoles } from "../deployed-access";
+import { describeDeployedRights, describeRights, listDocuments, type Documents, type Rights } from "../rights";
 
 /** Without these, the role that deploys cannot give itself the rest of the change. */
 const WRITING_ACTIONS = ["iam:PutRolePolicy", "iam:AttachRolePolicy"];

@@ -1,19 +1,19 @@
 /** Holds back a policy of the stack, or a role's boundary, whose write may lock somebody out (docs/adr/0089). */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders, hasTestingMocks, oncePerRun } from "../../../provider/engine/classes/engine";
-import { delayRegistrations, listSourceNames } from "../../../provider/engine/classes/internals";
-import { readStackState } from "../../../provider/engine/classes/stack-state";
-import { parseUrn } from "../../../provider/engine/engine-names";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { mapValues } from "../../../provider/shared/group-by";
-import { memoize } from "../../../provider/shared/memo";
-import { quoteArgument } from "../../../provider/shared/text/naming";
-import type { AccessCheck } from "../../shared/access/check-access";
-import { isPlain } from "../../shared/arguments/plain-values";
-import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { createGuard, getRefusalState } from "../../shared/guard";
-import { findDeployment, type DeployedChild } from "../../shared/state/find-deployment";
+import { canRunProviders, hasTestingMocks, oncePerRun } from "../../../../provider/engine/classes/engine";
+import { delayRegistrations, listSourceNames } from "../../../../provider/engine/classes/internals";
+import { readStackState } from "../../../../provider/engine/classes/stack-state";
+import { parseUrn } from "../../../../provider/engine/engine-names";
+import { PortcullisError } from "../../../../provider/shared/errors";
+import { mapValues } from "../../../../provider/shared/group-by";
+import { memoize } from "../../../../provider/shared/memo";
+import { quoteArgument } from "../../../../provider/shared/text/naming";
+import type { AccessCheck } from "../../../shared/access/check-access";
+import { isPlain } from "../../../shared/arguments/plain-values";
+import { resolvePlanned } from "../../../shared/arguments/planned-values";
+import { createGuard, getRefusalState } from "../../../shared/guard";
+import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
 import {
     findWrittenPolicy,
     listPolicies,
@@ -21,12 +21,12 @@ import {
     POLICY_TYPES,
     type PolicyReader,
     type StackPolicy,
-} from "../../shared/state/stack-policies";
-import { listAttached, toDocumentInput } from "./attachments";
-import { FEDERATION_TYPE, type CheckContext } from "./context";
-import { filterRoles } from "./deployed-access";
-import { listDeployedInputs, selectPolicies } from "./rights";
-import { listRoles, type FederationSettings } from "./schema";
+} from "../../../shared/state/stack-policies";
+import { listAttached, toDocumentInput } from "../attachments";
+import { FEDERATION_TYPE, type CheckContext } from "../context";
+import { filterRoles } from "../deployed-access";
+import { listDeployedInputs, selectPolicies } from "../rights";
+import { listRoles, type FederationSettings } from "../schema";
 import { isEndangered, locksOut } from "./stranded-roles";
 
 /** The component, or another of its policies, may itself wait for what is held. */
