@@ -194,6 +194,7 @@ export const RESOURCE_TYPES = {
     "vault:TlsFilesCheck": { uses: "nothing", outputs: [], secrets: [] },
     "vault:NodeRelease": { uses: "vaultOnDemand", outputs: ["clusterId"], secrets: [] },
     "shared:AccessRecord": { uses: "nothing", outputs: [], secrets: ["secretAccess", "history"] },
+    "shared:LeftoverCheck": { uses: "nothing", outputs: [], secrets: [] },
     "shared:Refusal": { uses: "nothing", outputs: [], secrets: [] },
     "aws:CliProfile": {
         uses: "files",

@@ -96,11 +96,17 @@ export abstract class Component extends pulumi.ComponentResource {
         aliasChild = canRunProviders() ? createChildAliases(name, readRenamed) : undefined;
         children = [];
         const anchored = children;
+        const isProtected = () => this.__portcullis.deletionProtection !== false;
+        const listSpared = () => (isProtected() ? this.listSpared() : undefined);
         // The simulated engine keeps nothing of an update that fails.
         if (hasRealEngine())
-            progress = new Progress({ name, parent: this, guard }, { ...readers, readProgress }, (ends) => {
-                anchored.push(...ends);
-            });
+            progress = new Progress(
+                { name, parent: this, guard, listSpared },
+                { ...readers, readProgress },
+                (ends) => {
+                    anchored.push(...ends);
+                },
+            );
         const readChildren = () => progress?.check().then(readers.readChildren) ?? readers.readChildren();
         const deployed = { kind, name, guard, ...readers, readChildren };
         const listChildIds = async (): Promise<readonly string[]> => {
@@ -109,7 +115,6 @@ export abstract class Component extends pulumi.ComponentResource {
         };
         policies = state && new PolicyWatch({ ...deployed, parent: this });
         this.__portcullis = { deployed, readRenamed, children, listChildIds, policies, awsChildren };
-        const isProtected = () => this.__portcullis.deletionProtection !== false;
         checkChild = canRunProviders() ? createClusterCheck(this, deployed, isProtected) : undefined;
         checkOwner = state && createOwnerCheck(this, deployed);
     }
@@ -153,6 +158,14 @@ export abstract class Component extends pulumi.ComponentResource {
      */
     protected listRecorded(): readonly pulumi.Resource[] {
         return [];
+    }
+
+    /**
+     * Names what the update adds to objects that the removal of an unfinished component leaves as they are.
+     * @internal
+     */
+    protected listSpared(): Promise<string[]> {
+        return Promise.resolve([]);
     }
 
     /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */

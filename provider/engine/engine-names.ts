@@ -71,6 +71,13 @@ export function parseUrn(urn: string): { readonly types: string; readonly name: 
     return { types, name: name.join("::") };
 }
 
+/** Counts this package's components among a resource and its parents. */
+export function countComponents(urn: string): number {
+    return parseUrn(urn)
+        .types.split("$")
+        .filter((type) => type.startsWith(`${PACKAGE}:index:`)).length;
+}
+
 /**
  * Returns the naming of each part that the ProductionVaults among these components declare, by the part's URN. The
  * initialisation is no component, so its naming is under the URN of its parent.

@@ -3,8 +3,6 @@ import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 
-export const FEDERATION_TYPE = "portcullis:index:FederatedCredentials";
-
 export interface FederationContext extends ComponentContext, DeployedContext {
     /** Delays an input until the change has passed the lock-out check. */
     readonly gate: InputGate;

@@ -8,7 +8,7 @@ import { warn } from "../../shared/warn";
 import type { FederatedCredentialsArgs, FederatedRoleArgs } from "./args";
 import { aws } from "./aws";
 import { declareSignIn } from "./changes";
-import { FEDERATION_TYPE, type FederationContext } from "./context";
+import type { FederationContext } from "./context";
 import { reviewEarlyWrites } from "./stack-policies/early-writes";
 import { listRecordedPolicies } from "./attachments";
 import { createPolicyReader } from "../../shared/state/stack-policies";
@@ -63,7 +63,7 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         args: FederatedCredentialsArgs & { roles: Record<RoleName, FederatedRoleArgs> },
         opts?: pulumi.ComponentResourceOptions,
     ) {
-        super({ type: FEDERATION_TYPE, retainWarning: RETAIN_WARNING }, name, opts);
+        super({ type: "portcullis:index:FederatedCredentials", retainWarning: RETAIN_WARNING }, name, opts);
         const given: FederatedCredentialsArgs = args;
         const settings = this.parseArgs(given, createFederationSchema(name, given));
         const checkContext = this.createChildContext(settings);
@@ -73,10 +73,15 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const reader = createPolicyReader(checkContext, opts?.dependsOn, async () =>
             listRecordedPolicies(await checkContext.readChildren()),
         );
-        const passed = this.startAccessCheck(
-            { ...checkContext, guard },
-            { ...declareSignIn(checkContext, settings, deployer, adopted, reader), deployer },
+        const { listAdded, ...declaration } = declareSignIn(
+            checkContext,
+            settings,
+            deployer,
+            adopted,
+            reader,
         );
+        this.listSpared = listAdded;
+        const passed = this.startAccessCheck({ ...checkContext, guard }, { ...declaration, deployer });
         const context: FederationContext = {
             ...checkContext,
             gate: createInputGate(passed),

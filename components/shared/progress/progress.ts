@@ -5,11 +5,15 @@
 import { randomUUID } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { fetchResource, transformLast } from "../../../provider/engine/classes/internals";
+import { getFullStackName } from "../../../provider/engine/classes/engine";
+import { LeftoverCheck } from "../../../provider/engine/classes/leftover-check";
+import { givesAccess } from "../../../provider/engine/state/leftovers";
 import { lookUpRefresh, storeProgress } from "../../../provider/engine/classes/refusal";
 import { isInState } from "../../../provider/engine/classes/stack-state";
 import {
     ANCHOR_TYPE,
     ATTEMPT_TYPE,
+    countComponents,
     identifyChild,
     mayGoWithoutState,
     WITHOUT_STATE,
@@ -26,7 +30,7 @@ import { announce } from "../../../provider/engine/classes/announce";
 import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import { addDependencies } from "../chain";
 import { getRefusalState, type Guard } from "../guard";
-import { countComponents, Leftovers } from "../leftovers/check";
+import { Leftovers } from "./leftovers";
 import { resolveInput, type Child } from "../owners/holders";
 import { warn } from "../warn";
 import type { DeployedChild } from "../state/find-deployment";
@@ -56,6 +60,7 @@ export class Progress {
     /** Whether this update runs without the refresh that it needs, so that the next one still needs it. */
     private isStale = false;
     private open: Pair | undefined;
+    private leftoverCheck: pulumi.Resource | undefined;
     private readonly stack = `${pulumi.getOrganization()}/${pulumi.getStack()}`.replace(
         /^organization\//,
         "",
@@ -64,7 +69,12 @@ export class Progress {
 
     /** @param onEnd receives the end entries, which a refused `destroy` must spare */
     constructor(
-        private readonly context: { name: string; parent: pulumi.Resource; guard: Guard },
+        private readonly context: {
+            name: string;
+            parent: pulumi.Resource;
+            guard: Guard;
+            listSpared: () => Promise<string[]> | undefined;
+        },
         private readonly reader: Pick<DeploymentReader, "readChildren" | "readProgress">,
         private readonly onEnd: (ends: readonly pulumi.Resource[]) => void,
     ) {}
@@ -85,10 +95,13 @@ export class Progress {
         if (!trustsState(type) || watched.has(resource)) return;
         watched.add(resource);
         const pair = (this.open ??= this.declarePair());
+        const leftoverCheck = givesAccess(type) && (this.leftoverCheck ??= this.declareCheck(pair));
         transformLast(resource, (child) => {
             this.leftovers.watch(child);
             // The dependency also makes `destroy` delete the start after the children.
-            const start = this.release(child, resource, pair).then(() => pair.start);
+            const start = this.release(child, resource, pair)
+                .then(async () => leftoverCheck && resolveUrn(leftoverCheck.urn))
+                .then(() => pair.start);
             const dependsOn = addDependencies(child.opts.dependsOn, start);
             return { props: child.props, opts: { ...child.opts, dependsOn } };
         });
@@ -150,6 +163,14 @@ export class Progress {
             refusal.cleanups.push(() => endPair(pair, this.leftovers.areSettled() ? [] : undefined));
         pair.writes.push(hasSucceeded(child));
         await pair.storeStart();
+    }
+
+    /** The dependency keeps the start entry in the state while the check fails, in case the component comes back. */
+    private declareCheck({ start }: Pair): pulumi.Resource {
+        const { name, parent, listSpared } = this.context;
+        const args = { stack: getFullStackName(), spared: listSpared() };
+        const opts = { parent, protect: false, dependsOn: addDependencies(undefined, start) };
+        return new LeftoverCheck(`${name}-leftover-check`, args, opts);
     }
 
     private declarePair(): Pair {

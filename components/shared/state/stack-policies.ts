@@ -17,7 +17,6 @@ import { fromEngine } from "../../../provider/engine/unknown-sentinels";
 import { AWS_POLICY } from "../../../provider/shared/iam/arn";
 import { valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
-import { digestValues } from "../drift/grant-values";
 import { findDependencies } from "../output-dependencies";
 import type { DeploymentReader } from "./last-deployment";
 import { readRegisteredOutputs } from "./read-state";
@@ -150,7 +149,7 @@ export function listPolicies(resources: readonly DeployedResource[]): StackPolic
     return resources.filter(({ type }) => POLICY_TYPES.has(type)).map((each) => parsePolicy(each.urn, each));
 }
 
-/** Returns the policy that a registration writes, if its document is a new one. */
+/** Returns the policy that a registration writes, with its deployed ARN if it has one. */
 export function findWrittenPolicy(
     stored: readonly StackPolicy[],
     request: RegisterResourceRequest,
@@ -161,8 +160,7 @@ export function findWrittenPolicy(
     // An alias may give it another URN.
     const last =
         stored.find((each) => each.urn === urn) ?? stored.find(({ arn = "" }) => hasArn(planned, arn));
-    const isSame = digestValues(last?.document) === digestValues(planned.document);
-    return isSame ? undefined : { ...planned, arn: last?.arn };
+    return { ...planned, arn: last?.arn };
 }
 
 function hasArn({ arn, fullName }: StackPolicy, wanted: string): boolean {

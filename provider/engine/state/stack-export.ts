@@ -94,9 +94,13 @@ export type RefreshSigns = Readonly<Record<"refreshed" | "failed" | "reads", rea
     readonly pendingCreates: string;
 };
 
+export function exportNodes(context: RunContext): Promise<readonly z.infer<typeof nodeSchema>[]> {
+    return readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+}
+
 export async function exportRefreshSigns(context: RunContext): Promise<RefreshSigns> {
     const [resources, pendingCreates] = await Promise.all([
-        readExport(context, [], (json) => graphSchema.parse(json).deployment.resources),
+        exportNodes(context),
         exportPendingCreates(context),
     ]);
     return {
@@ -127,7 +131,7 @@ export interface Holding {
 export type Holdings = Readonly<Record<string, Holding>>;
 
 export async function exportHoldings(urns: readonly string[], context: RunContext): Promise<Holdings> {
-    const resources = await readExport(context, [], (json) => graphSchema.parse(json).deployment.resources);
+    const resources = await exportNodes(context);
     return resources.length === 0 ? {} : findHoldings(urns, resources);
 }
 

@@ -4,8 +4,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
+import { IAM } from "@aws-sdk/client-iam";
 import * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
+import { buildOidcTrust } from "../../../components/aws/federated-credentials/policies";
 import { Component } from "../../../components/shared/component";
 import { Refusal } from "../../../provider/engine/classes/refusal";
 import { FederatedCredentials } from "../../../sdk/aws";
@@ -17,6 +19,7 @@ import { openAws } from "../../support/failed-updates/aws-gates";
 import { WatchedCalls } from "../../support/failed-updates/calls";
 import { openFleet } from "../../support/fleet/fleet";
 import { oidc, toRun } from "../../support/shared/components/refactored-wrapper";
+import { failureOf } from "../../support/shared/secrets";
 
 const REFUSAL = /"sso" did not finish[^]*pulumi up --refresh/;
 
@@ -119,6 +122,60 @@ describe("an update that did not finish, on AWS's provider", function () {
         await stack.destroy();
         assert.ok(calls.names.includes("DeleteRolePolicy ci all"), calls.names.join(", "));
         assert.deepEqual(await listRoles(aws), []);
+    });
+
+    describe("in a component that the program then drops", () => {
+        const EMPTY = toRun(() => undefined);
+        const reader = "arn:aws:iam::aws:policy/ReadOnlyAccess";
+
+        /** Kills the first update after a call, in an account that has the identity provider and the role "old". */
+        async function killFirstUpdate(hook: Mocha.Context, name: string, roles: object) {
+            const calls = new WatchedCalls();
+            calls.listLockedOut = () => Promise.resolve([]);
+            const { aws, stack } = await openAws({ calls, hook, onEnd: (close) => void closers.push(close) });
+            const credentials = { accessKeyId: "mock", secretAccessKey: "mock" };
+            const iam = new IAM({ endpoint: aws.url, region: "us-east-1", credentials });
+            const { OpenIDConnectProviderArn: existingArn = "" } = await iam.createOpenIDConnectProvider({
+                Url: oidc.issuer,
+                ClientIDList: oidc.clientIds,
+            });
+            const trust = buildOidcTrust(existingArn, { subjects: ["ada"] }, oidc.clientIds);
+            await iam.createRole({ RoleName: "old", AssumeRolePolicyDocument: JSON.stringify(trust) });
+            calls.reset({ name, kill: () => void stack.kill() });
+            const program = () =>
+                new FederatedCredentials("sso", { oidc: { ...oidc, existingArn }, roles: { ...roles } });
+            await assert.rejects(stack.up(toRun(program)), /killed/);
+            calls.reset();
+            await stack.cancel();
+            return { iam, stack };
+        }
+
+        it("names the role, until it is deleted", async function () {
+            const { iam, stack } = await killFirstUpdate(this, "CreateRole ci", {
+                ci: { subjects: ["ada"] },
+            });
+            await assert.rejects(stack.up(EMPTY), /aws iam delete-role --role-name ci/);
+            await assert.rejects(stack.up(EMPTY), /--clear-pending-creates/);
+            await iam.deleteRole({ RoleName: "ci" });
+            await stack.command(["refresh", "--clear-pending-creates", "--yes"]);
+            await stack.up(EMPTY);
+        });
+
+        it("names the role in `destroy`, which goes on", async function () {
+            const { stack } = await killFirstUpdate(this, "CreateRole ci", { ci: { subjects: ["ada"] } });
+            assert.match((await stack.destroy()).stdout, /aws iam delete-role --role-name ci/);
+        });
+
+        it("names what an adopted role has got", async function () {
+            const old = { adopt: true, subjects: ["ada"], managedPolicies: { reader } };
+            const { iam, stack } = await killFirstUpdate(this, `AttachRolePolicy ${reader} old`, { old });
+            const { message } = await failureOf(stack.up(EMPTY));
+            assert.match(message, /added the policy "reader" of the role "old"/);
+            const [, urn = ""] = /pulumi state delete --yes --stack \S+ '(.+)'/.exec(message) ?? [];
+            await stack.command(["state", "delete", "--yes", urn]);
+            await stack.up(EMPTY);
+            assert.equal((await iam.getRole({ RoleName: "old" })).Role?.RoleName, "old");
+        });
     });
 });
 

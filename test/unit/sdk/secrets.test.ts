@@ -42,6 +42,7 @@ const SECRETS: Readonly<Record<TypeToken, readonly string[]>> = {
     "vault:TlsFilesCheck": [],
     "vault:NodeRelease": [],
     "shared:AccessRecord": ["history", "secretAccess"],
+    "shared:LeftoverCheck": [],
     "shared:Refusal": [],
     "aws:CliProfile": ["digest", "found"],
     "cloudhsm:QuorumPolicy": [],

@@ -12,6 +12,7 @@ import { quoteArgument } from "../../../../provider/shared/text/naming";
 import type { AccessCheck } from "../../../shared/access/check-access";
 import { isPlain } from "../../../shared/arguments/plain-values";
 import { resolvePlanned } from "../../../shared/arguments/planned-values";
+import { digestValues } from "../../../shared/drift/grant-values";
 import { createGuard, getRefusalState } from "../../../shared/guard";
 import { findDeployment, type DeployedChild } from "../../../shared/state/find-deployment";
 import {
@@ -23,12 +24,13 @@ import {
     type StackPolicy,
 } from "../../../shared/state/stack-policies";
 import { listAttached, toDocumentInput } from "../attachments";
-import { FEDERATION_TYPE, type CheckContext } from "../context";
+import type { CheckContext } from "../context";
 import { filterRoles } from "../deployed-access";
 import { listDeployedInputs, selectPolicies } from "../rights";
 import { listRoles, type FederationSettings } from "../schema";
 import { isEndangered, locksOut } from "./stranded-roles";
 
+const FEDERATION_TYPE = "portcullis:index:FederatedCredentials";
 /** The component, or another of its policies, may itself wait for what is held. */
 const MAX_WAIT_MS = 15_000;
 
@@ -60,7 +62,8 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
     const resources = "resources" in state ? state.resources : [];
     const stored = listPolicies(resources);
     const policy = findWrittenPolicy(stored, request);
-    if (policy === undefined) return;
+    const last = stored.find(({ arn }) => arn === policy?.arn);
+    if (policy === undefined || digestValues(last?.document) === digestValues(policy.document)) return;
     written.push(policy);
     if (policy.arn === undefined) return;
     // The other policies that the program has declared at the same time.

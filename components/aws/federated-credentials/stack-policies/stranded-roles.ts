@@ -5,7 +5,13 @@ import type { Removal } from "../../../../provider/shared/access/removals";
 import { allowsAction } from "../../../../provider/shared/access/rights";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { filterRoles } from "../deployed-access";
-import { describeDeployedRights, describeRights, listDocuments, type Documents, type Rights } from "../rights";
+import {
+    describeDeployedRights,
+    describeRights,
+    listDocuments,
+    type Documents,
+    type Rights,
+} from "../rights";
 
 /** Without these, the role that deploys cannot give itself the rest of the change. */
 const WRITING_ACTIONS = ["iam:PutRolePolicy", "iam:AttachRolePolicy"];

@@ -10,13 +10,14 @@ import { countResources, DEFAULT_PROVIDER } from "./stack-record";
 const ANCHOR_TYPE = "portcullis:index:Anchor";
 const WITHOUT_EFFECT = ["same", "read", "discard", "refresh"];
 
-/** Lists the steps that change a resource other than an anchor or a default provider. */
+/** Lists the steps that change a resource other than an anchor, a leftover check or a default provider. */
 export function listChanges({ resources }: RunResult): readonly ResourceEvent[] {
     return resources.filter(
         ({ phase, operation, type, urn }) =>
             phase === "start" &&
             !WITHOUT_EFFECT.includes(operation) &&
             type !== ANCHOR_TYPE &&
+            !type.endsWith("shared:LeftoverCheck") &&
             !DEFAULT_PROVIDER.test(urn),
     );
 }

@@ -57,6 +57,12 @@ const subjects: Readonly<Record<Created, Subject>> = {
         ignored: [],
         replacing: [],
     },
+    "shared:LeftoverCheck": {
+        inputs: () => ({ stack: "organization/shop/prod", spared: ["a policy"] }),
+        outputs: () => ({}),
+        ignored: ["stack"],
+        replacing: [],
+    },
     "outscale:Ca": {
         inputs: () => ({
             caPem: holders.authorities.a.certificatePem,

@@ -37,7 +37,7 @@ const attaching =
 
 const call = ({ token }: pulumi.runtime.MockCallArgs) =>
     token.endsWith(":getCallerIdentity") ? CALLER : undefined;
-const deployAsRole = (program: () => unknown) => deploy(program as () => void, { mocks: { call } });
+const deployAsRole = (program: () => unknown) => deploy(program, { mocks: { call } });
 
 /** Returns the refusal, or "", and the names of what has reached AWS. */
 async function update(stack: TestStack, program: () => unknown) {
@@ -46,9 +46,7 @@ async function update(stack: TestStack, program: () => unknown) {
         if (type.startsWith("aws:")) written.push(name);
         return undefined;
     };
-    const refusal = await stack
-        .update(program as () => void, { mocks: { call, newResource } })
-        .then(() => "", String);
+    const refusal = await stack.update(program, { mocks: { call, newResource } }).then(() => "", String);
     return { refusal: refusal.replaceAll(/\s+/g, " "), written };
 }
 

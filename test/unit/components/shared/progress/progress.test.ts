@@ -114,7 +114,7 @@ async function update({ entries = [], identify, children = [READ], initErrors, p
     await stack.update(() => {
         const owner = new pulumi.ComponentResource(OWNER, "it");
         const watcher = new Progress(
-            { name: "it", parent: owner, guard: createGuard("it", owner) },
+            { name: "it", parent: owner, guard: createGuard("it", owner), listSpared: () => undefined },
             { readChildren: () => Promise.resolve(children), readProgress: () => Promise.resolve(progress) },
             () => undefined,
         );

@@ -46,6 +46,8 @@ const FROZEN: Readonly<Record<string, string>> = {
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("vault:NodeRelease");',
     "shared:AccessRecord":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:AccessRecord");',
+    "shared:LeftoverCheck":
+        'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:LeftoverCheck");',
     "shared:Refusal":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:Refusal");',
     "aws:CliProfile":
@@ -76,6 +78,7 @@ const ENGINE_TYPES: Readonly<Record<string, string>> = {
     "vault:TlsFilesCheck": "pulumi-nodejs:dynamic/vault:TlsFilesCheck",
     "vault:NodeRelease": "pulumi-nodejs:dynamic/vault:NodeRelease",
     "shared:AccessRecord": "pulumi-nodejs:dynamic/shared:AccessRecord",
+    "shared:LeftoverCheck": "pulumi-nodejs:dynamic/shared:LeftoverCheck",
     "shared:Refusal": "pulumi-nodejs:dynamic/shared:Refusal",
     "aws:CliProfile": "pulumi-nodejs:dynamic/aws:CliProfile",
     "cloudhsm:QuorumPolicy": "pulumi-nodejs:dynamic/cloudhsm:QuorumPolicy",

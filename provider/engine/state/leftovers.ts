@@ -1,8 +1,8 @@
 /** Decides which objects of an interrupted update nothing manages, and says how to delete them (docs/adr/0003). */
-import { parseUrn } from "../../../provider/engine/engine-names";
-import type { PendingCreate } from "../../../provider/engine/state/stack-export";
-import { PortcullisError } from "../../../provider/shared/errors";
-import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import { parseUrn } from "../engine-names";
+import type { PendingCreate } from "./stack-export";
+import { PortcullisError } from "../../shared/errors";
+import { shellQuote } from "../../shared/text/shell-quote";
 
 /** A resource of the state or of the program. A property is null if it is secret, or not known yet. */
 export type Holder = Pick<PendingCreate, "type" | "inputs"> & { readonly name: string };
@@ -136,6 +136,11 @@ const KINDS: Readonly<Record<string, Kind>> = {
 
 export function listIdentifyingProperties(type: string): readonly string[] {
     return KINDS[type]?.properties ?? [];
+}
+
+/** An identity provider admits nobody without a role, and the lock-out check may wait for it. */
+export function givesAccess(type: string): boolean {
+    return type in KINDS && !type.endsWith("Provider");
 }
 
 export function canBeTakenOver({ type }: PendingCreate): boolean {

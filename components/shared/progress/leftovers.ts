@@ -1,7 +1,7 @@
 /** Fails an update while an interrupted one may have left an object that gives access (docs/adr/0003). */
 import type * as pulumi from "@pulumi/pulumi";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
-import { PACKAGE, parseUrn } from "../../../provider/engine/engine-names";
+import { countComponents } from "../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import type { PendingCreate } from "../../../provider/engine/state/stack-export";
 import { resolveUrn } from "../arguments/plain-values";
@@ -12,7 +12,7 @@ import {
     leftoversError,
     listIdentifyingProperties,
     type Holder,
-} from "./objects";
+} from "../../../provider/engine/state/leftovers";
 
 /** One component's check. Its errors name all components' objects, because Pulumi clears all pending creates at once. */
 export class Leftovers {
@@ -66,13 +66,6 @@ export class Leftovers {
     private listOwn(): readonly PendingCreate[] {
         return this.left.filter(({ parent }) => this.parents.includes(parent));
     }
-}
-
-/** Counts this package's components among a resource and its parents. */
-export function countComponents(urn: string): number {
-    return parseUrn(urn)
-        .types.split("$")
-        .filter((type) => type.startsWith(`${PACKAGE}:index:`)).length;
 }
 
 async function toHolder({ type, name, props }: pulumi.ResourceTransformationArgs): Promise<Holder> {

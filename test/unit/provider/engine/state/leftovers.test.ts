@@ -1,6 +1,6 @@
 /** Which pending creates are left over, and the commands that delete their objects. */
 import { expect, test } from "@jest/globals";
-import { findLeftovers, leftoversError } from "../../../../../components/shared/leftovers/objects";
+import { findLeftovers, leftoversError } from "../../../../../provider/engine/state/leftovers";
 import type { PendingCreate } from "../../../../../provider/engine/state/stack-export";
 
 const POLICY = "aws:iam/rolePolicy:RolePolicy";
