@@ -35,7 +35,8 @@ export function splitBlocks(lines: readonly string[], isDiff: boolean): readonly
     let block: Block = { kind: "steps", lines: [] };
     let section = "";
     const blocks = [block];
-    for (const raw of lines) {
+    const summary = lines.lastIndexOf("Resources:");
+    for (const [index, raw] of lines.entries()) {
         // Pulumi's progress indicator may stand before anything.
         const line = raw.replace(/^(@|✨) +previewing update\.*/u, "");
         const text = section === "Diagnostics" ? line.replace(/^ {4}/, "") : line;
@@ -43,7 +44,8 @@ export function splitBlocks(lines: readonly string[], isDiff: boolean): readonly
             block.lines.push(text);
             continue;
         }
-        const heading = SECTION.exec(line);
+        // Before the summary, that word is a line of a resource's name.
+        const heading = line === "Resources:" && index < summary ? null : SECTION.exec(line);
         if (heading) section = heading[1] ?? "Outputs";
         // A resource's heading has its name, whose later lines begin at the margin.
         else if ((section === "Diagnostics" ? /^(error|warning): / : /^\S/).test(line)) section = "";

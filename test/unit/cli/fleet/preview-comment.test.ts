@@ -572,3 +572,19 @@ test.each([
         `${formatCommentMarker(id)}\n\n${start}`,
     );
 });
+
+test("a refusal keeps its reason if a resource's name has the summary's heading as a line", () => {
+    const resource = "a:b:C resource 'x\n    Resources:\n    y' has a problem: The reason.";
+    const output = `Previewing update (prod):
+ +  a:b:C x\nResources:\ny create
+
+Diagnostics:
+  a:b:C (x\nResources:\ny):
+    error: ${resource}
+
+Resources:
+    + 1 to create
+`;
+    const [told] = formatPreviewComment({ stack: "prod", outcome: "failure", output }).split("<details>");
+    expect(told).toContain("The reason.");
+});
