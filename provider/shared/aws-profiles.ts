@@ -1,6 +1,7 @@
 /** Reads the user's AWS profiles from the AWS CLI's files, synchronously, which the SDK's loader cannot. */
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { expandHome } from "./files/location";
 import { readFileBytes, readFileText } from "./input/file-text";
 import { LIMITS } from "./input/limits";
 
@@ -84,9 +85,4 @@ export function resolveProfileChain(profiles: Profiles, name: string): readonly 
         next = next.source_profile === undefined ? undefined : profiles.get(next.source_profile);
     }
     return chain;
-}
-
-/** Replaces a leading `~` in a path with the home directory. */
-export function expandHome(path: string): string {
-    return path.replace(/^~(?=[/\\])/, () => homedir());
 }

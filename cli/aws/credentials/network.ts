@@ -2,7 +2,8 @@
 import { readStsPreferences } from "../../../provider/aws/api/partitions";
 import { chooseStsEndpoint, type SignInNetwork } from "../session/endpoint";
 import { SignInFailed } from "../sign-in/failure";
-import { expandHome, readProfiles, getSelectedProfile } from "../../../provider/shared/aws-profiles";
+import { readProfiles, getSelectedProfile } from "../../../provider/shared/aws-profiles";
+import { expandHome } from "../../../provider/shared/files/location";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { findProxy } from "../../../provider/shared/https/proxy";
 import { readCaBundle } from "../../../provider/shared/https/trust";

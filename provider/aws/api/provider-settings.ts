@@ -1,7 +1,8 @@
 /** Connects to AWS with the settings of a Pulumi AWS provider, for a call that the provider has no function for. */
 import type { Credentials as Session } from "@aws-sdk/client-sts";
 import { z } from "zod";
-import { expandHome, getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
+import { getSelectedProfile, readProfiles } from "../../shared/aws-profiles";
+import { expandHome } from "../../shared/files/location";
 import { awsClientSettings } from "../../shared/https/aws-client";
 import { readFileText } from "../../shared/input/file-text";
 import { tryParseJson } from "../../shared/json";

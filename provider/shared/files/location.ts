@@ -20,7 +20,7 @@ export interface FileLocation {
 
 /** Replaces a leading `~/` with the current user's home directory. */
 export function expandHome(path: string): string {
-    return path.startsWith("~/") ? join(homedir(), path.slice(2)) : path;
+    return /^~[/\\]/.test(path) ? join(homedir(), path.slice(2)) : path;
 }
 
 /**

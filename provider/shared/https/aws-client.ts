@@ -1,12 +1,7 @@
 /** Builds the network settings for AWS SDK clients, because the SDK itself reads neither proxies nor CA bundles. */
 import http from "node:http";
-import {
-    expandHome,
-    findUtf16File,
-    getSelectedProfile,
-    readProfiles,
-    resolveProfileChain,
-} from "../aws-profiles";
+import { findUtf16File, getSelectedProfile, readProfiles, resolveProfileChain } from "../aws-profiles";
+import { expandHome } from "../files/location";
 import { PortcullisError } from "../errors";
 import { toShortLine } from "../text/one-line";
 import { getSystemCode } from "../error-code";
