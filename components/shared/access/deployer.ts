@@ -62,7 +62,7 @@ export async function findDeployers(
         if (error instanceof PortcullisError) throw error;
         if (isAtRisk && !hasTestingMocks())
             warn(
-                `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it.`,
+                `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it. Check the provider's credentials.`,
                 parent,
             );
         const isAnybody = isUpdate && lastDeployer?.identity === undefined;

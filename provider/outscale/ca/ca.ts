@@ -240,7 +240,7 @@ function fingerprintMismatchError(live: Ca, fingerprint: string): PortcullisErro
         code: "ServiceError",
         property: "caPem",
         problem: `The account reports fingerprint ${live.CaFingerprint} for ${live.CaId}, but the certificate has ${fingerprint}.`,
-        remedy: "Do not trust this CA. No rule names it yet. Run again. If that fails too, run `pulumi refresh`: the next update then replaces the CA.",
+        remedy: "No rule names the account's copy yet: add it to none. Run the update again, which compares them again. If they still differ, run `pulumi refresh`: the next update then replaces the copy.",
     });
 }
 

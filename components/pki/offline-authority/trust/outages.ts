@@ -154,14 +154,16 @@ function findMissingLists({ declared: { chain, folder }, lists, deployed }: Trus
     );
     if (before.length === 0 || !before.every((url) => deployed.lists.some((list) => list.url === url)))
         return [];
-    return listAddresses(chain)
-        .filter((url) => !lists.some((list) => list.url === url))
-        .map((url) => ({
-            property: "revocation.lists",
-            problem: `A certificate in ${nameArgument("signed")} points to the CRL at ${url}, which would not be published.`,
-            remedy: "Add the CRL of its issuer, from `portcullis sign crl`.",
-            token: `withdraw-${digest(url)}`,
-        }));
+    return chain.flatMap((certificate) =>
+        listAddresses([certificate])
+            .filter((url) => !lists.some((list) => list.url === url))
+            .map((url) => ({
+                property: "revocation.lists",
+                problem: `The certificate ${formatCertificate(certificate)} in ${nameArgument("signed")} points to the CRL at ${url}, which would not be published. Clients that check revocation may refuse it.`,
+                remedy: "Add the CRL of its issuer, from `portcullis sign crl`.",
+                token: `withdraw-${digest(url)}`,
+            })),
+    );
 }
 
 function findWithdrawnLists({ declared, lists, deployed }: TrustChange): readonly Outage[] {

@@ -120,7 +120,7 @@ function selectOlder(property: string, survey: Survey): readonly string[] {
     if (failure !== undefined && !pulumi.runtime.isDryRun())
         throw invalidInput(
             property,
-            `The former secret ids cannot be listed, so the AppRole gets no new one: ${failure.message}`,
+            `The former secret ids cannot be listed (${failure.message}), so the AppRole gets no new one.`,
             `Make sure that Vault is reachable, and that the provider's token may list ${survey.path}/secret-id.`,
         );
     if (failure !== undefined || ids.length < 2) return [];
