@@ -70,16 +70,16 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
     await sleep(0);
     const subject = `The policy "${parseUrn(policy.urn).name}"`;
     for (const { urn, name, outputs } of resources.filter(({ type }) => type === FEDERATION_TYPE)) {
-        const last = findDeployment(state, { urn, outputs, aliasUrns: [] });
-        const children = last.status === "found" ? last.children : [];
+        const found = findDeployment(state, { urn, outputs, aliasUrns: [] });
+        const children = found.status === "found" ? found.children : [];
         const roles = listAttached(children).filter(({ arn }) => arn === policy.arn);
         if (!roles.some(({ role }) => isEndangered(children, String(role), stored, written))) continue;
         const review = await waitAtMost(getReview(name).promise);
-        if (await review?.(`${subject} is unchanged`, policy)) continue;
+        const hasPassed = (await review?.(`${subject} is unchanged`, policy)) ?? false;
         // The run is about to fail.
         if (getRefusalState().isRefused) return new Promise(() => undefined);
         const stack = pulumi.runtime.getStackResource();
-        if (stack === undefined || !locksOut(children, [...stored, ...written])) continue;
+        if (hasPassed || stack === undefined || !locksOut(children, [...stored, ...written])) continue;
         const error = new PortcullisError({
             code: "Lockout",
             problem: `${subject} is unchanged, because its new document leaves no rights to the role that deploys, or to any role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,

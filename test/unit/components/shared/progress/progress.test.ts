@@ -136,7 +136,12 @@ const isUnfinished = (...children: (typeof READ)[]) =>
 describe("an update", () => {
     test("writes between a start and an end", async () => {
         await update({ entries: [START, END] });
-        expect(stored.map(({ name }) => name)).toEqual(["it:start-1", READ.name, "it:end-1"]);
+        expect(stored.map(({ name }) => name)).toEqual([
+            "it:start-1",
+            "it-leftover-check",
+            READ.name,
+            "it:end-1",
+        ]);
         expect(isUnfinished(READ)).toBe(false);
     });
 
