@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { createGuard } from "../../../../../components/shared/guard";
@@ -72,6 +73,8 @@ beforeEach(() => {
     jest.spyOn(Run.prototype, "register").mockImplementation(async function (this: Run, resource, old) {
         const { name, existingId, inputs } = resource;
         if (existingId === undefined) {
+            // A child that does not wait for it would overtake it.
+            if (name.endsWith("-leftover-check")) await sleep(50);
             if (resource.isCustom) stored.push({ name, outputs: {} });
             const registered = await register.call(this, resource, old);
             // With `--continue-on-error`, the engine answers for a failed write, but does not know the resource.
