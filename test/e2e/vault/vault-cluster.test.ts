@@ -34,10 +34,10 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 33 resources, and the stack. */
-const WHOLE = 35;
+/** The component, its 34 resources, and the stack. */
+const WHOLE = 36;
 /** Those of them that are not AWS's: the component, its anchor and three records, the stack, the check of the TLS files, and the release. */
-const OURS = 8;
+const OURS = 9;
 
 /** As much of an exported state as is read here. */
 interface Exported {

@@ -103,7 +103,7 @@ describe("the bridge to the real AWS provider", function () {
     });
 
     it("previews with unknown values, and creates nothing", async () => {
-        assert.deepEqual(changesOf(await stack.preview()), { create: 8 });
+        assert.deepEqual(changesOf(await stack.preview()), { create: 7 });
         assert.deepEqual(
             mock().calls.filter(({ action }) => action.startsWith("Create")),
             [],

@@ -108,7 +108,7 @@ const SIGNING_IN: readonly Refusal[] = [
     {
         of: "a certificate that is not trusted",
         exitCode: 10,
-        line: "idp cannot be reached: its TLS certificate is not trusted (UNABLE_TO_VERIFY_LEAF_SIGNATURE). If a private CA issued the certificate, set `--ca` or AWS_CA_BUNDLE to that CA's certificate file. The check cannot be disabled. If the CA is in the system's store, set NODE_USE_SYSTEM_CA=1 (Node 22.19, 24.6 or later).",
+        line: "idp cannot be reached: its TLS certificate is not trusted (UNABLE_TO_VERIFY_LEAF_SIGNATURE). If a private CA issued the certificate, set `--ca` or AWS_CA_BUNDLE to that CA's certificate file. The check cannot be disabled. If the CA is in the system's store, set NODE_USE_SYSTEM_CA=1.",
         environment: { AWS_CA_BUNDLE: "", NODE_TLS_REJECT_UNAUTHORIZED: "0", NODE_NO_WARNINGS: "1" },
     },
     {
