@@ -50,6 +50,7 @@ interface Internals {
     readonly awsChildren: readonly pulumi.ResourceTransformationArgs[];
     readonly policies: PolicyWatch | undefined;
     deletionProtection?: boolean | undefined;
+    listSpared?: () => Promise<string[]>;
 }
 
 export abstract class Component extends pulumi.ComponentResource {
@@ -97,7 +98,8 @@ export abstract class Component extends pulumi.ComponentResource {
         children = [];
         const anchored = children;
         const isProtected = () => this.__portcullis.deletionProtection !== false;
-        const listSpared = () => (isProtected() ? this.listSpared() : undefined);
+        const listSpared = () =>
+            isProtected() ? (this.__portcullis.listSpared?.() ?? Promise.resolve([])) : undefined;
         // The simulated engine keeps nothing of an update that fails.
         if (hasRealEngine())
             progress = new Progress(
@@ -164,8 +166,8 @@ export abstract class Component extends pulumi.ComponentResource {
      * Names what the update adds to objects that the removal of an unfinished component leaves as they are.
      * @internal
      */
-    protected listSpared(): Promise<string[]> {
-        return Promise.resolve([]);
+    protected noteSpared(list: () => Promise<string[]>): void {
+        this.__portcullis.listSpared = list;
     }
 
     /** Also declares the anchor, and stores the names by which the next run finds the component and its children. */

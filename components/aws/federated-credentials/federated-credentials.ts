@@ -80,7 +80,7 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
             adopted,
             reader,
         );
-        this.listSpared = listAdded;
+        this.noteSpared(listAdded);
         const passed = this.startAccessCheck({ ...checkContext, guard }, { ...declaration, deployer });
         const context: FederationContext = {
             ...checkContext,
