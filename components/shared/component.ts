@@ -163,7 +163,7 @@ export abstract class Component extends pulumi.ComponentResource {
     }
 
     /**
-     * Names what the update adds to objects that the removal of an unfinished component leaves as they are.
+     * Names what the update adds to objects that `destroy` leaves as they are, if the update does not finish.
      * @internal
      */
     protected noteSpared(list: () => Promise<string[]>): void {

@@ -21,7 +21,7 @@ import { createLabelAliases } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { mayBeStackPolicy, type PolicyReader, type StackPolicy } from "../../shared/state/stack-policies";
 import { aws } from "./aws";
-import type { FederationContext } from "./context";
+import type { FederationContext, RolePolicy } from "./context";
 import { hasPolicyByArn, type PolicyInputs } from "./rights";
 
 export interface PolicyOwner {
@@ -29,6 +29,7 @@ export interface PolicyOwner {
     readonly roleName: string;
     /** Resolves once the role's policies may change. */
     readonly nameInput: pulumi.Output<string>;
+    readonly getOptions: (suffix: string, policy: RolePolicy) => pulumi.CustomResourceOptions;
     readonly order: GrantOrder;
 }
 
@@ -95,7 +96,7 @@ function chooseSuffix(
 /** @param unknown the deployed attachments whose ARN a preview does not know. An update would not replace them. */
 function declareAttachments(
     context: FederationContext,
-    { role, roleName, nameInput, order }: PolicyOwner,
+    { role, roleName, nameInput, getOptions, order }: PolicyOwner,
     arnsBySuffix: Arns,
     unknown: ReadonlySet<string> = new Set(),
 ): readonly pulumi.Resource[] {
@@ -115,6 +116,7 @@ function declareAttachments(
                 {
                     parent: role,
                     aliases: findAliases(suffix),
+                    ...getOptions(suffix, { arn: policyArn }),
                     ...(unknown.has(suffix) && { ignoreChanges: ["policyArn"] }),
                 },
             ),

@@ -24,7 +24,7 @@ import type { CheckContext } from "./context";
 import { readDeclared, type Declared } from "./declared";
 import { filterRoles, readProvider } from "./deployed-access";
 import type { RoleLookup } from "./deployer";
-import { listAddedPolicies, listMissingClients, readExisting, type Existing } from "./adoption/existing";
+import { listMissingClients, readExisting, type Existing } from "./adoption/existing";
 import type { AdoptedRoles } from "./leaving-roles";
 import {
     describeRights,
@@ -133,7 +133,7 @@ export function declareSignIn(
     lookup: RoleLookup,
     adopted: Promise<AdoptedRoles>,
     reader: PolicyReader,
-): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> & { listAdded: () => Promise<string[]> } {
+): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> & { readonly found: Promise<Existing> } {
     const { name } = context;
     const { saml } = args;
     const roles = listRoles(args.roles);
@@ -171,7 +171,7 @@ export function declareSignIn(
         args,
         inputs: { ...inputs, dates, earlierChecks },
         ...documented,
-        listAdded: () => earlierChecks.then(() => listAddedPolicies(args, existing, deployed[0])),
+        found: earlierChecks.then(() => existing),
         findOtherDrift: async (stored) =>
             findPolicyDrift(
                 context.parent,

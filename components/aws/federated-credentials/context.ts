@@ -1,7 +1,11 @@
 /** Defines the context that FederatedCredentials passes to the functions that create its children. */
+import type { CustomResourceOptions } from "@pulumi/pulumi";
 import type { ComponentContext } from "../../shared/component-context";
 import type { InputGate } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
+
+/** A managed policy, or an inline one. */
+export type RolePolicy = { readonly arn: unknown } | { readonly name: string };
 
 export interface FederationContext extends ComponentContext, DeployedContext {
     /** Delays an input until the change has passed the lock-out check. */
@@ -10,7 +14,12 @@ export interface FederationContext extends ComponentContext, DeployedContext {
     readonly policyGate: InputGate;
     /** Resolves once the role may get its boundary. */
     readonly holdBoundary: (role: string) => Promise<unknown>;
+    /** Returns the options of an adopted role's policy, by its ARN or its name. */
+    readonly getRemovalOptions: (role: string, suffix: string, policy: RolePolicy) => CustomResourceOptions;
     readonly expectGrants: (suffixes: Promise<readonly string[]>) => void;
 }
 
-export type CheckContext = Omit<FederationContext, "gate" | "policyGate" | "holdBoundary" | "expectGrants">;
+export type CheckContext = Omit<
+    FederationContext,
+    "gate" | "policyGate" | "holdBoundary" | "getRemovalOptions" | "expectGrants"
+>;

@@ -13,6 +13,7 @@ import { reviewEarlyWrites } from "./stack-policies/early-writes";
 import { listRecordedPolicies } from "./attachments";
 import { createPolicyReader } from "../../shared/state/stack-policies";
 import { createRoleLookup } from "./deployer";
+import { createRemovalOptions, listAddedPolicies } from "./adoption/added-policies";
 import { refuseTakenProvider } from "./adoption/existing";
 import { findAdoptedRoles } from "./leaving-roles";
 import { createFederationSchema, type FederationSettings } from "./schema";
@@ -73,20 +74,19 @@ export class FederatedCredentials<RoleName extends string = string> extends Gate
         const reader = createPolicyReader(checkContext, opts?.dependsOn, async () =>
             listRecordedPolicies(await checkContext.readChildren()),
         );
-        const { listAdded, ...declaration } = declareSignIn(
-            checkContext,
-            settings,
-            deployer,
-            adopted,
-            reader,
+        const { found, ...declaration } = declareSignIn(checkContext, settings, deployer, adopted, reader);
+        // Avoid an unhandled rejection: the check reports the failure.
+        found.catch(() => undefined);
+        this.noteSpared(async () =>
+            listAddedPolicies(settings, await found, await checkContext.readChildren()),
         );
-        this.noteSpared(listAdded);
         const passed = this.startAccessCheck({ ...checkContext, guard }, { ...declaration, deployer });
         const context: FederationContext = {
             ...checkContext,
             gate: createInputGate(passed),
             policyGate: createInputGate(passed.then(({ rightsPassed }) => rightsPassed)),
             holdBoundary: reviewEarlyWrites(checkContext, settings, reader, passed),
+            getRemovalOptions: createRemovalOptions(checkContext, found),
             expectGrants: this.expectGrants.bind(this),
         };
         const providerPassed = Promise.race([passed, deployer.childReleased]);

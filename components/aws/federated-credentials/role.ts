@@ -56,7 +56,7 @@ export function declareRole(
         .apply(({ arn, role, clientIds = [], ...pages }) =>
             oidc === undefined ? buildSamlTrust(arn, role, pages) : buildOidcTrust(arn, role, clientIds),
         );
-    // A failed first update leaves the component unprotected. Its removal then spares an adopted role and its policies.
+    // A failed first update leaves the component unprotected. Its removal then spares an adopted role and what it had.
     const kept = context.protection.protect === true && { deletedWith: context.parent };
     const role = createRole(
         aws,
@@ -79,14 +79,16 @@ export function declareRole(
     const isReadLate =
         !isPlain(args.inlinePolicies) || Object.values(args.managedPolicies).some(mayBeStackPolicy);
     const nameInput = isReadLate ? context.policyGate(role.name) : role.name;
-    const owner = { role, roleName, nameInput, order: new GrantOrder(context) };
+    const getOptions: PolicyOwner["getOptions"] = (suffix, policy) =>
+        args.adopt && kept ? context.getRemovalOptions(roleName, suffix, policy) : {};
+    const owner = { role, roleName, nameInput, getOptions, order: new GrantOrder(context) };
     const attached = attachManagedPolicies(context, owner, args.managedPolicies);
     return { role, policies: [attached, ...createInlinePolicies(context, owner, args, attached)] };
 }
 
 function createInlinePolicies(
     { name }: FederationContext,
-    { role, roleName, nameInput, order }: PolicyOwner,
+    { role, roleName, nameInput, getOptions, order }: PolicyOwner,
     { inlinePolicies }: RoleSettings,
     attached: Promise<unknown>,
 ): readonly pulumi.Resource[] {
@@ -101,7 +103,11 @@ function createInlinePolicies(
         return order.declare(
             suffix,
             (opts) =>
-                new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, { ...opts, parent: role }),
+                new (aws("iam/rolePolicy").RolePolicy)(`${name}-${suffix}`, args, {
+                    ...opts,
+                    ...getOptions(suffix, { name: policyName }),
+                    parent: role,
+                }),
             attached,
         );
     });

@@ -108,10 +108,10 @@ export async function replaceOptions(
 }
 
 /** Returns what to list in `dependsOn` to depend on a component itself. The SDK would only take its children. */
-export function toDependency(urn: string): pulumi.Resource {
+export function toDependency(urn: string | Promise<string>): pulumi.Resource {
     // The cast is safe: the SDK has this class for the dependencies that it gets from the engine.
     const { DependencyResource } = loadFromSdk("./resource") as {
-        DependencyResource: new (urn: string) => pulumi.Resource;
+        DependencyResource: new (urn: string | Promise<string>) => pulumi.Resource;
     };
     return new DependencyResource(urn);
 }

@@ -5,7 +5,7 @@ import { DynamicResource } from "./dynamic";
 export interface LeftoverCheckArgs {
     /** The stack's full name, which a `destroy` does not tell a provider. */
     stack: pulumi.Input<string>;
-    /** What the update adds to objects that a removal spares. Absent if the component is not protected. */
+    /** What the update adds to objects that `destroy` spares. Absent if the component is not protected. */
     spared?: pulumi.Input<string[]> | undefined;
 }
 

@@ -7,7 +7,6 @@ import { z } from "zod";
 import { toWarnings } from "../../shared/access/result";
 import { PortcullisError } from "../../shared/errors";
 import { joinNames } from "../../shared/text/join-names";
-import { shellQuote } from "../../shared/text/shell-quote";
 import { ANCHOR_TYPE, countComponents, parseUrn } from "../engine-names";
 import { checkInputs, hasUnknown } from "../inputs";
 import { NOTHING_CHANGED, type Context, type ResourceType } from "../resource";
@@ -29,14 +28,19 @@ export const leftoverCheck: ResourceType<Inputs, Inputs, undefined> = {
     create: (inputs) => Promise.resolve({ id: randomUUID(), state: inputs }),
     read: (id, state) => Promise.resolve({ id, state }),
     update: (_id, state, inputs) => Promise.resolve({ ...inputs, spared: mergeSpared(state, inputs.spared) }),
-    async delete(id, state, context) {
+    async delete(id, { stack, spared = [] }, context) {
         const running = await context.declared.findRunningStack();
-        const checked = assertNothingLeft(id, state, running ?? state.stack, context);
+        const checked = assertNothingLeft(id, running ?? stack, context);
         if (running !== undefined) return checked;
         // Nothing may block `destroy`.
+        const warn = (text: string) => context.log?.(toWarnings([text]));
+        if (spared.length > 0)
+            warn(
+                `Adopted roles keep their policies, also those that the first update may have added: ${joinNames(spared)}. Remove them in IAM.`,
+            );
         await checked.catch((error: unknown) => {
             if (!(error instanceof PortcullisError)) throw error;
-            context.log?.(toWarnings([error.message]));
+            warn(error.message);
         });
     },
 };
@@ -48,7 +52,6 @@ function mergeSpared({ spared: last = [] }: Inputs, spared: Inputs["spared"]): I
 
 async function assertNothingLeft(
     id: string,
-    { spared = [] }: Inputs,
     runningStack: string,
     { declared, log }: Context<undefined>,
 ): Promise<void> {
@@ -64,16 +67,5 @@ async function assertNothingLeft(
         pending.filter(({ urn }) => countComponents(urn) > 0),
         nodes.map(({ urn, type, inputs }) => ({ type, name: parseUrn(urn).name, inputs: inputs ?? {} })),
     );
-    const shortName = stack.replace(/^organization\/.*\//, "");
-    if (spared.length > 0)
-        throw new PortcullisError({
-            code: "InvalidConfiguration",
-            problem: `The first update of "${parseUrn(own.parent ?? "").name}" did not finish, so its adopted roles keep their policies. That update may have added ${joinNames(spared)}.`,
-            remedy: [
-                "Remove what it has added in IAM. Then run this command, which changes only the state, and the update again:",
-                `  pulumi state delete --yes --stack ${shellQuote(shortName)} ${shellQuote(own.urn)}`,
-                ...(leftovers.length > 0 ? [leftoversError(leftovers, shortName).message] : []),
-            ].join("\n"),
-        });
-    if (leftovers.length > 0) throw leftoversError(leftovers, shortName);
+    if (leftovers.length > 0) throw leftoversError(leftovers, stack.replace(/^organization\/.*\//, ""));
 }

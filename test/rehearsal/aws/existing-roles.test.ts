@@ -68,10 +68,13 @@ describe("a role that exists already", function () {
         const stack = await account.openStack();
         const managedPolicies = {
             powerUser: POWER_USER,
+            added: "arn:aws:iam::aws:policy/ReadOnlyAccess",
             missing: "arn:aws:iam::123456789012:policy/missing",
         };
-        const args = withProvider(withRole(readArgs("adopt"), { managedPolicies }), "adoptArn");
+        const role = { managedPolicies, inlinePolicies: { added: allow("s3:*") } };
+        const args = withProvider(withRole(readArgs("adopt"), role), "adoptArn");
         await assert.rejects(stack.upWithoutPreview(args), /policy\/missing/);
+        assertSays(JSON.stringify(await readIam(account.aws)), "ReadOnlyAccess", "s3:*");
         await stack.runShell("pulumi state unprotect --all --yes");
         await stack.upWithoutPreview(() => undefined);
         assert.deepEqual(await readIam(account.aws), original);

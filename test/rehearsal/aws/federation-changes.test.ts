@@ -49,7 +49,7 @@ describe("changes to a deployed FederatedCredentials", function () {
         const { resources } = await stack.up(run({ reader: { managedPolicies } }));
         // The record counts an attempt, because the check does not wait for the output.
         const changed = resources
-            .filter(({ operation }) => operation !== "same")
+            .filter(({ operation }) => !["same", "read"].includes(operation))
             .map(({ urn }) => urn.split("::").at(-1));
         assert.deepEqual([...new Set(changed)], ["sso-access"]);
     });

@@ -10,7 +10,7 @@ import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugin
 import { runPulumiProgram } from "../../../tools/quickstart/program";
 import { findTool, type Ask } from "../../oracles/aws/aws-profile";
 import { makeSamlProvider } from "../../support/aws/sign-in/saml-responses";
-import { OPENING, skipWherePlain } from "../../support/shared/deployment";
+import { OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const ROOT = resolve(__dirname, "..", "..", "..");
@@ -102,7 +102,7 @@ describe("the federation example on the real engine", function () {
     });
 
     it("goes, and leaves the configuration byte for byte as it was", async () => {
-        await stack.destroy();
+        await unprotectAndDestroy(stack);
         assert.equal(readFileSync(config(), "utf8"), FOUND);
         assert.deepEqual(
             readdirSync(join(home(), ".aws")).filter((name) => name !== "portcullis"),

@@ -19,7 +19,6 @@ import { openAws } from "../../support/failed-updates/aws-gates";
 import { WatchedCalls } from "../../support/failed-updates/calls";
 import { openFleet } from "../../support/fleet/fleet";
 import { oidc, toRun } from "../../support/shared/components/refactored-wrapper";
-import { failureOf } from "../../support/shared/secrets";
 
 const REFUSAL = /"sso" did not finish[^]*pulumi up --refresh/;
 
@@ -169,10 +168,8 @@ describe("an update that did not finish, on AWS's provider", function () {
         it("names what an adopted role has got", async function () {
             const old = { adopt: true, subjects: ["ada"], managedPolicies: { reader } };
             const { iam, stack } = await killFirstUpdate(this, `AttachRolePolicy ${reader} old`, { old });
-            const { message } = await failureOf(stack.up(EMPTY));
-            assert.match(message, /added the policy "reader" of the role "old"/);
-            const [, urn = ""] = /pulumi state delete --yes --stack \S+ '(.+)'/.exec(message) ?? [];
-            await stack.command(["state", "delete", "--yes", urn]);
+            await assert.rejects(stack.up(EMPTY), /aws iam detach-role-policy --role-name old/);
+            await stack.command(["refresh", "--clear-pending-creates", "--yes"]);
             await stack.up(EMPTY);
             assert.equal((await iam.getRole({ RoleName: "old" })).Role?.RoleName, "old");
         });

@@ -154,26 +154,6 @@ export async function refuseTakenProvider(
     throwIfFailures(kind, name, [{ property: oidc ? "oidc.issuer" : "saml.name", reason }]);
 }
 
-/** Names the policies that adopted roles get in the component's first update. An output counts: it may wait for the role. */
-export function listAddedPolicies(
-    args: FederationSettings,
-    { roles }: Existing,
-    children: readonly DeployedChild[],
-): string[] {
-    const isFinished = children.some(({ type }) => type.endsWith("shared:AccessRecord"));
-    return listRoles(isFinished ? {} : args.roles).flatMap(
-        ({ name, adopt, managedPolicies, inlinePolicies }) => {
-            const { properties } = roles.get(name) ?? {};
-            const attached: readonly unknown[] = listKnownTexts(properties?.managedPolicyArns);
-            const labels = [
-                ...Object.keys(managedPolicies).filter((label) => !attached.includes(managedPolicies[label])),
-                ...Object.keys(inlinePolicies).filter((label) => !readInlinePolicies(properties).has(label)),
-            ];
-            return adopt ? labels.map((label) => `the policy "${label}" of the role "${name}"`) : [];
-        },
-    );
-}
-
 /** Lists the program's client IDs that a provider is known to lack. */
 export function listMissingClients(
     provider: Properties | undefined,

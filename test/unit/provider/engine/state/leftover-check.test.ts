@@ -55,13 +55,13 @@ test("an update fails, and names a role whose creation was interrupted", async (
     );
 });
 
-test("an update fails, and names what an adopted role has got", async () => {
-    await expect(remove({ spared: [ADDED] })).rejects.toThrow(
-        `added ${ADDED}. Remove what it has added in IAM. Then run this command, which changes only the state, and the update again:\n  pulumi state delete --yes --stack prod '${CHECK.urn}'`,
-    );
+test("`destroy` names what an adopted role has got", async () => {
+    expect(await remove({ spared: [ADDED], isDestroy: true })).toEqual([
+        { warnings: [{ text: expect.stringContaining(ADDED) }] },
+    ]);
 });
 
-test("`destroy` names it, and goes on", async () => {
+test("`destroy` names the role, and goes on", async () => {
     const logged = JSON.stringify(await remove({ pending: [ROLE], isDestroy: true }));
     expect(logged).toMatch(/delete-role --role-name ci.*--stack prod/);
 });
@@ -73,7 +73,8 @@ test.each<[string, Removal]>([
         "the pending role is the program's own",
         { pending: [{ ...ROLE, urn: `urn:pulumi:prod::shop::${ROLE.type}::x` }] },
     ],
-    ["the component stays", { spared: [ADDED], resources: [toChild(ANCHOR_TYPE, "sso-anchor")] }],
+    ["the component stays", { pending: [ROLE], resources: [toChild(ANCHOR_TYPE, "sso-anchor")] }],
+    ["an adopted role has got a policy, which the update deletes", { spared: [ADDED] }],
 ])("an update passes if %s", async (_case, removal) => {
     expect(await remove(removal)).toEqual([]);
 });

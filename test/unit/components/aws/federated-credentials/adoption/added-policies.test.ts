@@ -1,7 +1,7 @@
-/** Which policies of adopted roles the removal of an unfinished component names. */
+/** Which policies of adopted roles count as added by a first update. */
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { listAddedPolicies } from "../../../../../../components/aws/federated-credentials/adoption/existing";
+import { listAddedPolicies } from "../../../../../../components/aws/federated-credentials/adoption/added-policies";
 
 const toArn = (name: string): string => `arn:aws:iam::aws:policy/${name}`;
 const policies = {
