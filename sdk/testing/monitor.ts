@@ -6,8 +6,7 @@ import type {
     RegisterResourceRequest,
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { formatUrn } from "../../provider/engine/classes/engine";
-import { parseResourceName } from "../../provider/engine/state/exported-state";
+import { formatUrn, listAliases } from "../../provider/engine/classes/urns";
 import { OWNER_LOOKUP_ID } from "../../provider/engine/engine-names";
 import { findHoldings } from "../../provider/engine/state/stack-export";
 import { DeploymentError, isError } from "./deployment-error";
@@ -141,32 +140,6 @@ function parsePropertyDependencies(request: RegisterResourceRequest): Record<str
         byProperty[name] = dependencies.getUrnsList();
     });
     return byProperty;
-}
-
-/** Lists a resource's own aliases, and those that follow from a renamed or moved parent. */
-function listAliases(request: RegisterResourceRequest, formerUrns: ReadonlyMap<string, string>): string[] {
-    const [type, name, parent] = [request.getType(), request.getName(), request.getParent()];
-    const formatUrns = (aliasParent: string, aliasType: string, aliasName: string): string[] => {
-        const formerParent = formerUrns.get(aliasParent) ?? aliasParent;
-        const prefix = parseResourceName(aliasParent);
-        const inheritedName = aliasName.startsWith(prefix)
-            ? `${parseResourceName(formerParent)}${aliasName.slice(prefix.length)}`
-            : aliasName;
-        return [
-            formatUrn(aliasParent, aliasType, aliasName),
-            formatUrn(formerParent, aliasType, inheritedName),
-        ];
-    };
-    const own = request.getAliasesList().flatMap((alias) => {
-        const spec = alias.getSpec();
-        if (spec === undefined) return alias.getUrn();
-        return formatUrns(
-            spec.getNoparent() ? "" : (emptyToUndefined(spec.getParenturn()) ?? parent),
-            emptyToUndefined(spec.getType()) ?? type,
-            emptyToUndefined(spec.getName()) ?? name,
-        );
-    });
-    return [...own, ...formatUrns(parent, type, name)];
 }
 
 function fromWire(properties: WireProperties): Properties {

@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
-import { canRunProviders, formatUrn } from "../../../provider/engine/classes/engine";
+import { canRunProviders } from "../../../provider/engine/classes/engine";
+import { formatUrn, listAliases } from "../../../provider/engine/classes/urns";
 import { listDeclared } from "../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import {
@@ -157,9 +158,11 @@ export function findWrittenPolicy(
     const urn = formatUrn(request.getParent(), request.getType(), request.getName());
     const planned = parsePolicy(urn, parseOutputs(request.getObject()?.toJavaScript()));
     if (request.getIgnorechangesList().includes(findOutputNames(urn)?.document ?? "")) return undefined;
-    // An alias may give it another URN.
+    const urns = [urn, ...listAliases(request)];
+    // A parent's alias may give it yet another URN.
     const last =
-        stored.find((each) => each.urn === urn) ?? stored.find(({ arn = "" }) => hasArn(planned, arn));
+        urns.flatMap((wanted) => stored.filter((each) => each.urn === wanted))[0] ??
+        stored.find(({ arn = "" }) => hasArn(planned, arn));
     return { ...planned, arn: last?.arn };
 }
 

@@ -36,14 +36,6 @@ export function getFullStackName(): string {
     return `${organization}/${pulumi.getProject()}/${pulumi.getStack()}`;
 }
 
-/** Returns the URN of a resource of this run. `parent` is a URN, or empty. */
-export function formatUrn(parent: string, type: string, name: string): string {
-    const root = pulumi.runtime.rootPulumiStackTypeName;
-    const parentTypes = parent.split("::")[2] ?? root;
-    const types = parentTypes === root ? type : `${parentTypes}$${type}`;
-    return `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::${types}::${name}`;
-}
-
 /**
  * Computes a value once in each run. A process may run many programs, each with its own stack resource or mocks. The
  * plugin has neither, and a new monitor for each component, but its process serves one run.

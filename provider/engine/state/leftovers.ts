@@ -198,7 +198,7 @@ export function leftoversError(leftovers: readonly PendingCreate[], stack: strin
         problem:
             "An update was interrupted while it created objects that give access. They may exist, but Pulumi does not manage them, and no refresh finds them.",
         remedy: [
-            "Delete each with the stack's credentials, region or cluster, unless it is older than that update. If one is not found, it was never created. Then clear them from the state, and run the update again:",
+            "Delete each with the stack's credentials, region or cluster, unless it is older than that update. Skip one that is not found. Then clear them from the state, and run the update again:",
             ...new Set(lines),
             `  pulumi refresh --clear-pending-creates --yes --stack ${shellQuote(stack)}`,
             ...(leftovers.some(({ type }) => type.startsWith("vault:"))

@@ -52,8 +52,9 @@ describe("the printed IAM policies", function () {
         names: Names,
         declare: (isChanged: boolean, tags: Record<string, string>) => unknown,
     ) {
-        // There is no Kubernetes cluster here. The backup's anchor depends on its objects.
-        const exclude = ["**$kubernetes:**", "**VaultBackup$portcullis:index:Anchor::**"];
+        // There is no Kubernetes cluster here. These components' anchors depend on its objects.
+        const anchors = ["VaultBackup", "CertIssuers"].map((type) => `**${type}$portcullis:index:Anchor::**`);
+        const exclude = ["**$kubernetes:**", ...anchors];
         const program = (isChanged: boolean) => () => {
             declare(isChanged, isChanged ? { owner: "platform" } : { team: "platform" });
             return Promise.resolve();

@@ -1,6 +1,7 @@
 /** Keeps what an unfinished first update has added to an adopted role from outliving the component (docs/adr/0003). */
 import * as pulumi from "@pulumi/pulumi";
-import { formatUrn, hasRealEngine } from "../../../../provider/engine/classes/engine";
+import { hasRealEngine } from "../../../../provider/engine/classes/engine";
+import { formatUrn } from "../../../../provider/engine/classes/urns";
 import { toDependency } from "../../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../../provider/engine/classes/refusal";
 import { resolvePlanned } from "../../../shared/arguments/planned-values";

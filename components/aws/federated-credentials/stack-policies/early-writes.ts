@@ -33,6 +33,7 @@ import { isEndangered, locksOut } from "./stranded-roles";
 const FEDERATION_TYPE = "portcullis:index:FederatedCredentials";
 /** The component, or another of its policies, may itself wait for what is held. */
 const MAX_WAIT_MS = 15_000;
+const LATE = `Policies that were not known after ${MAX_WAIT_MS / 1_000} seconds count as they are deployed`;
 
 /** Throws a refusal. Returns false if the component cannot decide in time. */
 type Review = (outcome: string, held?: StackPolicy) => Promise<boolean>;
@@ -83,7 +84,7 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
         const error = new PortcullisError({
             code: "Lockout",
             problem: `${subject} is unchanged, because its new document leaves no rights to the role that deploys, or to any role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,
-            remedy: `Take the policy out of the component's ${quoteArgument("dependsOn")}. Or take it off the roles first, in an update of its own.`,
+            remedy: `Take the policy out of the component's ${quoteArgument("dependsOn")}. The update then checks the change, and says how to confirm it.`,
         });
         await createGuard(name, stack)(() => Promise.reject(error));
     }
@@ -117,13 +118,13 @@ export function reviewEarlyWrites(
             await resolvePlanned(input);
             settled.add(input);
         });
-        await waitAtMost(Promise.all(found));
+        const isLate = (await waitAtMost(Promise.all(found))) === undefined;
         const [children, stored] = await Promise.all([readChildren(), reader.listStored()]);
         const rights = mapValues(byRole, (policies, role) => ({
             ...policies,
             ...foreseePolicies(policies, settled, children, role, [...stored, ...written]),
         }));
-        await check.reviewRights(rights, outcome);
+        await check.reviewRights(rights, isLate ? `${outcome}. ${LATE}` : outcome);
         return true;
     };
     getReview(name).resolve(review);

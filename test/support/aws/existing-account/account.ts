@@ -102,10 +102,10 @@ export class AccountStack {
     }
 
     /** Returns the preview's refusal. An update that skips the preview must be refused too, and leave IAM as it is. */
-    async expectRefusal(program: Program): Promise<string> {
+    async expectRefusal(program: Program, refresh = false): Promise<string> {
         const objects = await readIam(this.aws);
         const preview = await failureOf(this.run("preview", program));
-        const update = await failureOf(this.run("up", program));
+        const update = await failureOf(this.run("up", program, refresh));
         assert.deepEqual(await readIam(this.aws), objects);
         assert.equal(findConfirmation(update.message), findConfirmation(preview.message), update.message);
         return preview.message;

@@ -40,7 +40,7 @@ export async function followBackOut(
     const objects = await readIam(aws);
 
     const withoutRole = { ...adopting, roles: { audit } };
-    await runPrintedCommands(stack, await stack.expectRefusal(withoutRole));
+    await runPrintedCommands(stack, await stack.expectRefusal(withoutRole, stage === "failed"));
     assert.deepEqual(await stack.upWithoutPreview(withoutRole, true), { text: "", warnings: [] });
     assert.deepEqual(await readIam(aws), objects);
 

@@ -67,6 +67,14 @@ describe.each<[string, (document: string) => () => unknown]>([
         },
     ],
     [
+        "a policy without a fixed name that an alias renames",
+        (document) => () => {
+            const name = document === FILES ? "old" : "own";
+            const { arn } = new Policy(name, { policy: document }, { aliases: [{ name: "old" }] });
+            federate({ managedPolicies: { own: arn } });
+        },
+    ],
+    [
         "a policy whose label changes with it",
         (document) => () => {
             federate({ managedPolicies: { [`own${document.length}`]: createPolicy("own", document).arn } });
