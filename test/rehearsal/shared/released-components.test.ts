@@ -19,9 +19,11 @@ function loadProgram(folder: string): () => void {
         .declareAll;
 }
 
-/** The programs have followed the upgrade steps, but 0.1.0 only knows the names that one of those replaces. */
+/** The programs have followed the upgrade steps, but the oldest releases need what those replace or remove. */
 function readOwnProgram(release: string, folder: string): string {
     const text = readFileSync(join(folder, "components.ts"), "utf8");
+    if (["0.2.0", "0.3.0"].includes(release))
+        return text.replace("secure: { holder:", 'secure: { client: "osc-cli", holder:');
     if (release !== "0.1.0") return text;
     return text
         .replace("{ address, path:", "{ server: address, path:")

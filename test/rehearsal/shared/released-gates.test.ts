@@ -35,7 +35,8 @@ describe("a gate that 0.3.0 has deployed", function () {
         rmSync(directory, { recursive: true, force: true });
     });
 
-    for (const kind of KINDS) {
+    // Today's provider refuses the AccountMfa of a class that old. released-stacks.test.ts opens what that has stored.
+    for (const kind of KINDS.filter((each) => each !== "AccountMfa")) {
         const declare =
             (load: Load, changes = {}, place = first) =>
             () => {
