@@ -139,6 +139,8 @@ describe("the installed package", function () {
             target: "es2020",
             module: "commonjs",
             moduleResolution: "node",
+            // TypeScript 6 deprecates that resolution.
+            ignoreDeprecations: "6.0",
             types: ["node"],
             skipDefaultLibCheck: true,
         };

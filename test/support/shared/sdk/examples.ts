@@ -8,12 +8,15 @@ import { writeExampleFiles } from "../languages/example-files";
 /** The folders of examples/ that have a program or a policy pack. */
 export const EXAMPLES = readdirSync("examples").filter((name) => existsSync(`examples/${name}/index.ts`));
 
-/** Registers ts-node with the settings of the SDK's runner, which can only run one program in a process. */
+/**
+ * Registers ts-node with the settings of the SDK's runner, which can only run one program in a process. TypeScript 6
+ * needs `rootDir` only here, where the programs are not in the working directory.
+ */
 const SCRIPT = `
 const { existsSync, readFileSync, readdirSync } = require("node:fs"), { resolve } = require("node:path");
 const { typeScriptRequireStrings, loadTypeScriptCompilerOptions } = require("@pulumi/pulumi/tsutils");
 const { tsnodeRequire, typescriptRequire } = typeScriptRequireStrings();
-const defaults = { target: "ES2020", module: "nodenext", moduleResolution: "nodenext" };
+const defaults = { target: "ES2020", module: "nodenext", moduleResolution: "nodenext", rootDir: "." };
 const { compile } = require(tsnodeRequire).register({
     compiler: typescriptRequire,
     cache: false,
