@@ -3,6 +3,7 @@ import { MARK } from "../../../support/shared/languages/marked-spelling";
 import { afterAll, expect, it } from "@jest/globals";
 import { PROTECTED_SUFFIX } from "../../../../components/shared/anchor";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
+import { setLanguage } from "../../../../provider/shared/text/naming";
 import type { Child } from "../../../support/shared/components/children";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { classOf, declareChildren } from "../../../unit/components/shared/declare";
@@ -10,6 +11,10 @@ import { programsWithMaps } from "../../../unit/components/shared/programs";
 import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
 
 afterAll(removeMaterial);
+// The next test file may run in this process.
+afterAll(() => {
+    setLanguage({ spell: (path) => path, settingsNamespace: "outscale" });
+});
 
 it("the anchor's name has one spelling", () => {
     expect(PROTECTED_SUFFIX).not.toContain(MARK);
