@@ -2,12 +2,19 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { useAccount } from "../../support/aws/existing-account/account";
-import { followAdoption } from "../../support/aws/existing-account/adoption";
+import { createByHand, followAdoption, withProvider } from "../../support/aws/existing-account/adoption";
 import { followBackOut } from "../../support/aws/existing-account/back-out";
-import { GITHUB, IAM, POWER_USER, readIam, toProviderArn } from "../../support/aws/existing-account/iam";
-import { readArgs, readBlock } from "../../support/aws/existing-account/page";
-import { ONE_WORKFLOW } from "../../support/aws/existing-account/policies";
-import { assertShown } from "../../support/shared/pages";
+import {
+    GITHUB,
+    IAM,
+    POWER_USER,
+    readIam,
+    toPolicy,
+    toProviderArn,
+} from "../../support/aws/existing-account/iam";
+import { readArgs, readBlock, withRole } from "../../support/aws/existing-account/page";
+import { IMMUTABLE_SUBJECT, ONE_WORKFLOW } from "../../support/aws/existing-account/policies";
+import { assertSays, assertShown } from "../../support/shared/pages";
 
 describe("the first AWS page", function () {
     this.timeout(600_000);
@@ -33,4 +40,25 @@ describe("the first AWS page", function () {
         followAdoption(account, { trust: ONE_WORKFLOW, origin: "the console", provider: "existingArn" }));
 
     it("backs out of an adoption, and keeps the role", () => followBackOut(account, "finished"));
+
+    it("leaves an adopted role as it was, if the program is reverted after a failed first update", async () => {
+        await createByHand(account, IMMUTABLE_SUBJECT);
+        const original = await readIam(account.aws);
+        const stack = await account.openStack();
+        const managedPolicies = {
+            powerUser: POWER_USER,
+            added: "arn:aws:iam::aws:policy/ReadOnlyAccess",
+            missing: "arn:aws:iam::123456789012:policy/missing",
+        };
+        const role = {
+            managedPolicies,
+            inlinePolicies: { added: toPolicy([{ Effect: "Allow", Action: "s3:*", Resource: "*" }]) },
+        };
+        const args = withProvider(withRole(readArgs("adopt"), role), "adoptArn");
+        await assert.rejects(stack.upWithoutPreview(args), /policy\/missing/);
+        assertSays(JSON.stringify(await readIam(account.aws)), "ReadOnlyAccess", "s3:*");
+        await stack.runShell("pulumi state unprotect --all --yes");
+        await stack.upWithoutPreview(() => undefined);
+        assert.deepEqual(await readIam(account.aws), original);
+    });
 });

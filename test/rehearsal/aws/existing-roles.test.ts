@@ -13,7 +13,6 @@ import {
     createByHand,
     followAdoption,
     runPrintedCommands,
-    withProvider,
 } from "../../support/aws/existing-account/adoption";
 import { followBackOut } from "../../support/aws/existing-account/back-out";
 import {
@@ -61,24 +60,6 @@ describe("a role that exists already", function () {
 
     for (const stage of ["failed", "adopting"] as const)
         it(`is kept by backing out of an adoption that is ${stage}`, () => followBackOut(account, stage));
-
-    it("is kept, with its provider, if the program is reverted after a failed first update", async () => {
-        await createByHand(account, policies.IMMUTABLE_SUBJECT);
-        const original = await readIam(account.aws);
-        const stack = await account.openStack();
-        const managedPolicies = {
-            powerUser: POWER_USER,
-            added: "arn:aws:iam::aws:policy/ReadOnlyAccess",
-            missing: "arn:aws:iam::123456789012:policy/missing",
-        };
-        const role = { managedPolicies, inlinePolicies: { added: allow("s3:*") } };
-        const args = withProvider(withRole(readArgs("adopt"), role), "adoptArn");
-        await assert.rejects(stack.upWithoutPreview(args), /policy\/missing/);
-        assertSays(JSON.stringify(await readIam(account.aws)), "ReadOnlyAccess", "s3:*");
-        await stack.runShell("pulumi state unprotect --all --yes");
-        await stack.upWithoutPreview(() => undefined);
-        assert.deepEqual(await readIam(account.aws), original);
-    });
 
     it("keeps its boundary, session length, path, description and tag", async () => {
         const { aws } = account;
