@@ -36,7 +36,7 @@ export const leftoverCheck: ResourceType<Inputs, Inputs, undefined> = {
         const warn = (text: string) => context.log?.(toWarnings([text]));
         if (spared.length > 0)
             warn(
-                `Adopted roles keep their policies, also those that the first update may have added: ${joinNames(spared)}. Remove them in IAM.`,
+                `Adopted roles keep their policies. The first update may have added ${joinNames(spared)}. In IAM, remove only those that the role did not have before.`,
             );
         await checked.catch((error: unknown) => {
             if (!(error instanceof PortcullisError)) throw error;
