@@ -37,7 +37,7 @@ import {
     type PolicyInputs,
 } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
-import { findStrandedDeployers } from "./stack-policies/stranded-roles";
+import { findStrandedRoles } from "./stack-policies/stranded-roles";
 import { selectTrust, type PartlyKnownTrust } from "./trust";
 import { nameArgument, quoteArgument } from "../../../provider/shared/text/naming";
 
@@ -234,7 +234,7 @@ export function declareSignIn(
         listRemovals: (values, policies) => [
             ...listRemovals(readDeclared(name, args, values), existing, policies),
             ...deletions,
-            ...findStrandedDeployers(...deployed, policies),
+            ...findStrandedRoles(...deployed, policies),
         ],
         findWarning: (gate) => {
             const open = findOpenSubjects(gate);

@@ -151,15 +151,7 @@ export function describeRights(policies: unknown, adoptedBoundary?: unknown): Ri
     ]);
 }
 
-/** @param policies as for `describeRights` */
-export function listDocuments(policies: unknown): Documents {
-    const { managed, documents } = toObject(policies);
-    return Object.entries(toObject(toObject(documents).managed)).flatMap(([label, document]) =>
-        document === undefined ? [] : { arn: toObject(managed)[label], document },
-    );
-}
-
-function toObject(value: unknown): Readonly<Record<string, unknown>> {
+export function toObject(value: unknown): Readonly<Record<string, unknown>> {
     return isObject(value) ? value : {};
 }
 
@@ -368,7 +360,7 @@ function toInput({ outputs, secretNames = [] }: DeployedChild, output: string): 
 }
 
 /** Leaves out the children that the program has added. */
-function filterOwn(children: readonly DeployedChild[], role: string): readonly DeployedChild[] {
+export function filterOwn(children: readonly DeployedChild[], role: string): readonly DeployedChild[] {
     return children.filter(({ urn, type, suffix, outputs }) =>
         type === ROLE_TYPE
             ? suffix === role

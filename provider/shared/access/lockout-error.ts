@@ -46,7 +46,7 @@ interface RefusedAccess {
 const MAX_ENTRIES = 6;
 const MAX_LINES = 12;
 const RIGHTS_FIX =
-    "keep one of the role's policies, and do not deny it everything. To replace a policy, add the new one and deploy first";
+    "keep one of the role's policies, and let no denial or boundary take all that it allows. To replace a policy, add the new one and deploy first";
 
 export function formatVictims({ isTotal, replaced, removed, deployers }: Lockout): string {
     return isTotal

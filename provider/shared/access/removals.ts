@@ -38,7 +38,7 @@ const PROBLEMS = {
     opening:
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
     halfway:
-        "This change would lock out the role that deploys halfway, because Pulumi narrows a policy of the stack before the role gets its other policies",
+        "This change could lock out a role halfway, and for good if the update fails there, because Pulumi writes its policies one by one",
     subject: "This change has a subject that probably no token has",
     protection: "This change would end a protection, because the program no longer declares it",
 };

@@ -28,7 +28,7 @@ import type { CheckContext } from "../context";
 import { filterRoles } from "../deployed-access";
 import { listDeployedInputs, selectPolicies } from "../rights";
 import { listRoles, type FederationSettings } from "../schema";
-import { isEndangered, locksOut } from "./stranded-roles";
+import { listEndangered, locksOut } from "./stranded-roles";
 
 const FEDERATION_TYPE = "portcullis:index:FederatedCredentials";
 /** The component, or another of its policies, may itself wait for what is held. */
@@ -36,11 +36,13 @@ const MAX_WAIT_MS = 15_000;
 const LATE = `Policies that were not known after ${MAX_WAIT_MS / 1_000} seconds count as they are deployed`;
 
 /** Throws a refusal. Returns false if the component cannot decide in time. */
-type Review = (outcome: string, held?: StackPolicy) => Promise<boolean>;
+type Review = (outcome: string) => Promise<boolean>;
 
 const getRun = oncePerRun(() => ({
     /** The documents that this run writes. */
     written: new Array<StackPolicy>(),
+    /** Those of them whose outputs wait for a review. */
+    held: new Array<StackPolicy>(),
     /** By the component's name. */
     getReview: memoize(() => Promise.withResolvers<Review>()),
 }));
@@ -59,7 +61,7 @@ const watchMocks = oncePerRun(() => {
 });
 
 async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Promise<void> {
-    const [state, { written, getReview }] = [await readStackState(), getRun()];
+    const [state, { written, held, getReview }] = [await readStackState(), getRun()];
     const resources = "resources" in state ? state.resources : [];
     const stored = listPolicies(resources);
     const policy = findWrittenPolicy(stored, request);
@@ -74,9 +76,11 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
         const found = findDeployment(state, { urn, outputs, aliasUrns: [] });
         const children = found.status === "found" ? found.children : [];
         const roles = listAttached(children).filter(({ arn }) => arn === policy.arn);
-        if (!roles.some(({ role }) => isEndangered(children, String(role), stored, written))) continue;
+        if (roles.every(({ role }) => listEndangered(children, String(role), stored, written).length === 0))
+            continue;
+        held.push(policy);
         const review = await waitAtMost(getReview(name).promise);
-        const hasPassed = (await review?.(`${subject} is unchanged`, policy)) ?? false;
+        const hasPassed = (await review?.(`${subject} is unchanged`)) ?? false;
         // The run is about to fail.
         if (getRefusalState().isRefused) return new Promise(() => undefined);
         const stack = pulumi.runtime.getStackResource();
@@ -99,11 +103,11 @@ export function reviewEarlyWrites(
 ): (role: string) => Promise<unknown> {
     if (!canRunProviders() || pulumi.runtime.isDryRun()) return () => Promise.resolve();
     watchMocks();
-    const { written, getReview } = getRun();
+    const { written, held, getReview } = getRun();
     const byRole = Object.fromEntries(
         listRoles(args.roles).map((role) => [role.name, selectPolicies(role, args)]),
     );
-    const review: Review = async (outcome, held) => {
+    const review: Review = async (outcome) => {
         const check = await waitAtMost(passed);
         if (check === undefined) return args.allowLockout !== undefined;
         const settled = new Set<unknown>();
@@ -113,7 +117,7 @@ export function reviewEarlyWrites(
                 ...Object.values(inline),
                 boundary,
             ])
-            .filter((input) => !held || !isDerived(input, held));
+            .filter((input) => !held.some((policy) => isDerived(input, policy)));
         const found = inputs.map(async (input) => {
             await resolvePlanned(input);
             settled.add(input);
@@ -122,7 +126,7 @@ export function reviewEarlyWrites(
         const [children, stored] = await Promise.all([readChildren(), reader.listStored()]);
         const rights = mapValues(byRole, (policies, role) => ({
             ...policies,
-            ...foreseePolicies(policies, settled, children, role, [...stored, ...written]),
+            ...foreseePolicies(policies, settled, children, role, stored),
         }));
         await check.reviewRights(rights, isLate ? `${outcome}. ${LATE}` : outcome);
         return true;
@@ -135,7 +139,7 @@ export function reviewEarlyWrites(
         const deployed = filterRoles(children).find(({ suffix }) => suffix === role);
         if (deployed === undefined || deployed.outputs.permissionsBoundary === arn) return;
         written.push(...(await reader.findRegistered(boundary)));
-        if (isEndangered(children, role, await reader.listStored(), written, { boundary: arn }))
+        if (listEndangered(children, role, await reader.listStored(), written, { boundary: arn }).length > 0)
             await review(`The role "${role}" is unchanged`);
     };
 }
@@ -146,8 +150,9 @@ function foreseePolicies(
     settled: ReadonlySet<unknown>,
     children: readonly DeployedChild[],
     role: string,
-    policies: readonly StackPolicy[],
+    stored: readonly StackPolicy[],
 ): object {
+    const { written } = getRun();
     const complete = (inputs: readonly unknown[], output: string): unknown[] => {
         const known = inputs.filter((input) => isPlain(input) || settled.has(input));
         return known.length < inputs.length
@@ -156,7 +161,7 @@ function foreseePolicies(
     };
     const findDocument = async (input: unknown): Promise<unknown> => {
         const { all, hasSecrets } = await resolvePlanned(input);
-        const policy = policies.findLast((each) =>
+        const policy = [...stored, ...written].findLast((each) =>
             each.arn === undefined ? isDerived(input, each) : typeof all === "string" && each.arn === all,
         );
         return toDocumentInput(policy && { ...policy, isSecret: policy.isSecret || hasSecrets });
@@ -167,7 +172,14 @@ function foreseePolicies(
         managed: arns,
         inline: Object.fromEntries(complete(Object.values(inline), "policy").entries()),
         boundary: limit,
-        documents: { managed: mapValues(arns, findDocument), boundary: findDocument(limit) },
+        documents: {
+            managed: mapValues(arns, findDocument),
+            boundary: findDocument(limit),
+            // The program may rewrite a policy that it also takes from the role.
+            others: Object.fromEntries(
+                written.flatMap(({ arn, document }) => (arn ? [[arn, document]] : [])),
+            ),
+        },
     };
 }
 

@@ -21,6 +21,7 @@ const toDocument = (Effect: string, ...Action: string[]): string =>
 const [FILES, QUEUES] = [toDocument("Allow", "s3:*"), toDocument("Allow", "sqs:*")];
 const [NOTHING, ONLY_DENIAL] = [toDocument("Deny", "*"), toDocument("Deny", "s3:DeleteBucket")];
 const CALLER = { arn: "arn:aws:sts::123456789012:assumed-role/deploy/it", accountId: "123456789012" };
+const HALFWAY = /could lock out a role halfway/;
 const LOCKOUT = /lock out (everybody|deploy)/;
 
 const createPolicy = (name: string, policy: pulumi.Input<string>) => new Policy(name, { name, policy });
@@ -33,6 +34,16 @@ const attaching =
     (document: pulumi.Input<string>, more = {}) =>
     () => {
         federate({ managedPolicies: { own: createPolicy("own", document).arn } }, more);
+    };
+const split = (own: string, next: pulumi.Input<string>) => () => {
+    federate({
+        managedPolicies: { own: createPolicy("own", own).arn, next: createPolicy("next", next).arn },
+    });
+};
+const inlining =
+    (own: string, next: string, more = {}) =>
+    () => {
+        federate({ inlinePolicies: { own, next, ...more } });
     };
 
 const call = ({ token }: pulumi.runtime.MockCallArgs) =>
@@ -131,15 +142,6 @@ test("of two roles, only the one that does not deploy may lose all rights", asyn
     expect(await update(stack, declare(FILES, NOTHING))).toEqual({ refusal: "", written: ["other"] });
 });
 
-test("a policy may keep only a denial if its rights move to one that is known later", async () => {
-    const stack = await deployAsRole(attaching(FILES));
-    const { refusal, written } = await update(stack, () => {
-        const next = createPolicy("next", sleep(100, FILES)).arn;
-        federate({ managedPolicies: { own: createPolicy("own", ONLY_DENIAL).arn, next } });
-    });
-    expect([refusal, written]).toEqual(["", ["next", "own", "ci-deploy-next"]]);
-});
-
 test("a role does not get a new boundary that leaves it nothing", async () => {
     const declare = (document?: string) => () => {
         const more = document && { permissionsBoundary: createPolicy("limit", document).arn };
@@ -168,17 +170,42 @@ test("a policy that the component waits for is judged by the state alone", async
 
 describe("the deployer's right to write policies", () => {
     const [BOTH, IAM] = [toDocument("Allow", "s3:*", "iam:*"), toDocument("Allow", "iam:*")];
-    const split = (own: string, next: string) => () => {
-        federate({
-            managedPolicies: { own: createPolicy("own", own).arn, next: createPolicy("next", next).arn },
+
+    test.each([
+        ["policies of the stack", split],
+        ["inline policies", inlining],
+    ])("moves between deployed %s in two steps only", async (_kind, declare) => {
+        const stack = await deployAsRole(declare(BOTH, QUEUES));
+        await expect(stack.preview(declare(FILES, IAM))).rejects.toThrow(/- iam:PutRolePolicy, with which/);
+        expect(await update(stack, declare(FILES, IAM))).toEqual({
+            refusal: expect.stringMatching(HALFWAY),
+            written: [],
         });
-    };
+        expect((await update(stack, declare(BOTH, IAM))).refusal).toBe("");
+        expect((await update(stack, declare(FILES, IAM))).refusal).toBe("");
+    });
+
+    test.each([
+        ["policies of the stack", split],
+        ["inline policies", inlining],
+    ])("may stay while both of two %s change", async (_kind, declare) => {
+        const stack = await deployAsRole(declare(BOTH, QUEUES));
+        expect((await update(stack, declare(IAM, FILES))).refusal).toBe("");
+    });
+
+    test.each([
+        ["a new policy has it too", {}, { added: IAM }],
+        ["a policy that is removed last has it too", { dropped: IAM }, {}],
+    ])("may move between inline policies if %s", async (_case, before, after) => {
+        const stack = await deployAsRole(inlining(BOTH, QUEUES, before));
+        expect((await update(stack, inlining(FILES, IAM, after))).refusal).toBe("");
+    });
 
     test("does not leave a policy of the stack before it is in its new place", async () => {
         const stack = await deployAsRole(attaching(BOTH));
-        await expect(stack.preview(split(FILES, IAM))).rejects.toThrow(/role that deploys halfway/);
+        await expect(stack.preview(split(FILES, IAM))).rejects.toThrow(HALFWAY);
         expect(await update(stack, split(FILES, IAM))).toEqual({
-            refusal: expect.stringContaining("role that deploys halfway"),
+            refusal: expect.stringMatching(HALFWAY),
             written: ["next"],
         });
         expect((await update(stack, split(BOTH, IAM))).refusal).toBe("");
@@ -201,5 +228,107 @@ describe("the deployer's right to write policies", () => {
     test("may move at once in a role that does not deploy", async () => {
         const stack = await deploy(attaching(BOTH));
         await expect(stack.update(split(FILES, IAM))).resolves.toBeUndefined();
+    });
+});
+
+describe("a role that has rights before and after the update", () => {
+    const BOTH = toDocument("Allow", "s3:*", "sqs:*");
+    const NEW_NAMES = ["next", "ci-other", "ci-deploy-files-policy"];
+    const bounding =
+        (policy: string, limit: string, name = "limit") =>
+        () => {
+            const permissionsBoundary = createPolicy(name, limit).arn;
+            federate({ managedPolicies: { own: createPolicy("own", policy).arn } }, { permissionsBoundary });
+        };
+    const boundingInline = (policy: string, limit: string) => () => {
+        federate(
+            { inlinePolicies: { own: policy } },
+            { permissionsBoundary: createPolicy("limit", limit).arn },
+        );
+    };
+    const movingInline = (own: string) => () => {
+        federate({
+            managedPolicies: { own: createPolicy("own", own).arn },
+            inlinePolicies: { files: FILES },
+        });
+    };
+    const handingOver = (own: string) => () => {
+        const other = { subjects: ["other"], managedPolicies: { own: createPolicy("own", own).arn } };
+        federate({}, { roles: { deploy: { subjects: ["main"], inlinePolicies: { files: FILES } }, other } });
+    };
+
+    test.each([
+        ["to a new policy", attaching(FILES), split(ONLY_DENIAL, FILES), split(FILES, FILES)],
+        ["to a new inline policy", attaching(FILES), movingInline(ONLY_DENIAL), movingInline(FILES)],
+        ["to a deployed policy", split(FILES, ONLY_DENIAL), split(ONLY_DENIAL, FILES), split(FILES, FILES)],
+        [
+            "between inline policies",
+            inlining(FILES, ONLY_DENIAL),
+            inlining(ONLY_DENIAL, FILES),
+            inlining(FILES, FILES),
+        ],
+        ["with its boundary", bounding(FILES, FILES), bounding(QUEUES, QUEUES), bounding(BOTH, BOTH)],
+        [
+            "with another boundary",
+            bounding(FILES, FILES),
+            bounding(QUEUES, QUEUES, "next"),
+            bounding(BOTH, BOTH),
+        ],
+        [
+            "inline with its boundary",
+            boundingInline(FILES, FILES),
+            boundingInline(QUEUES, QUEUES),
+            boundingInline(BOTH, BOTH),
+        ],
+        [
+            "out of a policy that goes to another role",
+            attaching(FILES),
+            handingOver(ONLY_DENIAL),
+            handingOver(FILES),
+        ],
+    ])("is never without any while they move %s", async (_case, before, after, between) => {
+        const stack = await deploy(before);
+        await expect(stack.preview(after)).rejects.toThrow(/the role "deploy":\s+- all of its rights/);
+        const { refusal, written } = await update(stack, after);
+        expect(refusal).toMatch(HALFWAY);
+        expect(written.filter((name) => !NEW_NAMES.includes(name))).toEqual([]);
+        expect((await update(stack, between)).refusal).toBe("");
+        expect((await update(stack, after)).refusal).toBe("");
+    });
+
+    test("keeps a policy that is rewritten and detached at once, until it has the new one", async () => {
+        const stack = await deploy(attaching(FILES));
+        const next = () => {
+            createPolicy("own", ONLY_DENIAL);
+            federate({ managedPolicies: { next: createPolicy("next", sleep(100, FILES)).arn } });
+        };
+        expect(await update(stack, next)).toEqual({
+            refusal: expect.stringMatching(HALFWAY),
+            written: ["next"],
+        });
+    });
+
+    test.each([
+        ["two policies swap their statements", split(FILES, QUEUES), split(QUEUES, FILES)],
+        ["two inline policies swap theirs", inlining(FILES, QUEUES), inlining(QUEUES, FILES)],
+        ["a policy is split", attaching(BOTH), split(FILES, QUEUES)],
+        ["a policy and its boundary both narrow", bounding(BOTH, BOTH), bounding(FILES, FILES)],
+        ["it gets another boundary", bounding(FILES, BOTH), bounding(FILES, FILES, "next")],
+    ])("passes if %s", async (_case, before, after) => {
+        const stack = await deployAsRole(before);
+        await stack.preview(after);
+        expect((await update(stack, after)).refusal).toBe("");
+    });
+
+    test("may be without any if `allowLockout` confirms it", async () => {
+        const declare =
+            (more = {}) =>
+            () => {
+                const [own, next] = [createPolicy("own", ONLY_DENIAL).arn, createPolicy("next", FILES).arn];
+                federate({ managedPolicies: { own, next } }, more);
+            };
+        const stack = await deploy(attaching(FILES));
+        const allowLockout = /from-\w+/.exec(await stack.preview(declare()).then(() => "", String))?.[0];
+        expect((await update(stack, declare({ allowLockout }))).refusal).toBe("");
     });
 });
