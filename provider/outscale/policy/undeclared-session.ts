@@ -6,6 +6,7 @@ import { filterByToken } from "../../engine/state/stored-resources";
 import { quoteArgument } from "../../shared/text/naming";
 import { filterByCurrentProvider, readStack } from "../binding/stack-records";
 import type { ApiContext } from "../lockout/account-access";
+import { getRunState } from "../run-state";
 import { apiAccessPolicy } from "./api-access-policy";
 import { formatSessionEnding, SESSION_EFFECT, type Policy } from "./trusted-session";
 
@@ -32,7 +33,13 @@ export async function findUndeclaredSession(
     const { token } = apiAccessPolicy;
     if (parseValidItems(sessionSchema, context.declared.listInputs(token)).length > 0) return [];
     // The program may declare its policy after the plan.
-    const deployed = filterByToken(filterByCurrentProvider(await readStack(context), context), token);
+    const stored = filterByToken(await readStack(context), token);
+    const { accountId } = getRunState(context);
+    // The update may also change the provider.
+    const deployed = [
+        ...filterByCurrentProvider(stored, context),
+        ...stored.filter(({ outputs }) => accountId !== undefined && outputs.accountId === accountId),
+    ];
     const isOwn = deployed.some(({ name, outputs }) => {
         const session = sessionSchema.safeParse(outputs).data;
         return session !== undefined && !(name === leavingName && session.found?.requireTrustedEnv === true);

@@ -160,7 +160,9 @@ describe("the installed package", function () {
             assert.equal(runtime, "nodejs", path);
         }
         const project = mkdtempSync(join(folder, "examples-"));
-        writeFileSync(join(project, "tsconfig.json"), JSON.stringify(TEMPLATE));
+        // The template installs TypeScript 5, which loads Node's types by itself. This project has version 6.
+        const compilerOptions = { ...TEMPLATE.compilerOptions, types: ["node"] };
+        writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ ...TEMPLATE, compilerOptions }));
         const shipped = files.flatMap((path) => /^examples\/(.*\.ts)$/.exec(path)?.[1] ?? []);
         assert.deepEqual((await checkExamplesIn(project)).sort(), shipped.sort());
     });

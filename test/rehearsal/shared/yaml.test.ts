@@ -127,7 +127,7 @@ describe("in YAML", function () {
 
         it("passes for the example of a gateway", async () => {
             const project = await open();
-            assert.match(await project.run("pulumi", "preview"), /\+ 5 to create/);
+            assert.match(await project.run("pulumi", "preview"), /\+ 6 to create/);
         });
 
         async function openWithReferenceExamples(hook: Skippable) {

@@ -10,6 +10,8 @@ import com.pulumi.portcullis.inputs.PkiWorkloadsArgs;
 
 public class AbsentOutputs {
     public static void main(String[] args) {
+        // As in App.java.
+        java.util.concurrent.ForkJoinPool.commonPool().setParallelism(4);
         Pulumi.run(context -> {
             var issuer = new VaultPki("issuer", VaultPkiArgs.builder()
                 .address("https://vault.invalid:8200")

@@ -193,6 +193,8 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:ec2/getVpcEndpoint:getVpcEndpoint":
         case "aws:iam/getOpenIdConnectProvider:getOpenIdConnectProvider":
         case "aws:iam/getRole:getRole":
+        case "aws:iam/getRolePolicies:getRolePolicies":
+        case "aws:iam/getRolePolicyAttachments:getRolePolicyAttachments":
         case "aws:iam/getSamlProvider:getSamlProvider":
         case "aws:kms/getKey:getKey":
         case "aws:lb/getLoadBalancer:getLoadBalancer":

@@ -1,7 +1,7 @@
 /** The roots of container images, as bare as the real ones: programs and their libraries, and no certificate authorities. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fetchNodeRelease } from "../../../../../tools/services/shared/node-release";
 import { filesOf, type Release } from "../release";
 
@@ -19,7 +19,11 @@ export async function imageRoot(
     for (const [path, source] of Object.entries(programs)) {
         const libraries =
             spawnSync("ldd", [source], { encoding: "utf8" }).stdout.match(/\/\S+(?= \()/g) ?? [];
-        for (const [target, file] of [[path, source], ...libraries.map((each) => [each, each])] as const) {
+        // The image has no ld.so.cache, so its loader only searches the default folders.
+        const copies = libraries.flatMap((each) =>
+            [each, `/usr/lib/${basename(each)}`].map((to) => [to, each] as const),
+        );
+        for (const [target, file] of [[path, source], ...copies] as const) {
             mkdirSync(dirname(join(root, target)), { recursive: true });
             copyFileSync(realpathSync(file), join(root, target));
         }

@@ -7,9 +7,12 @@ import com.pulumi.portcullis.AccountMfaArgs;
 import com.pulumi.portcullis.inputs.AccountMfaClientArgs;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
 
 public class App {
     public static void main(String[] args) {
+        // On Java 25 with one or two cores, Pulumi's SDK 1.36.1 otherwise never ends (pulumi/pulumi-java#2270).
+        ForkJoinPool.commonPool().setParallelism(4);
         Pulumi.run(context -> {
             var defaults = AccountMfaClientArgs.builder().build();
             var account = new AccountMfa("account", AccountMfaArgs.builder()
