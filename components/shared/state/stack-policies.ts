@@ -39,6 +39,7 @@ export interface StackPolicy {
     readonly arn: string | undefined;
     /** Its path and name, with which its ARN ends. */
     readonly fullName: string | undefined;
+    readonly description?: unknown;
     /** `UNKNOWN` if the engine does not have all of it. */
     readonly document: unknown;
     readonly isSecret: boolean;
@@ -154,16 +155,29 @@ export function listPolicies(resources: readonly DeployedResource[]): StackPolic
 export function findWrittenPolicy(
     stored: readonly StackPolicy[],
     request: RegisterResourceRequest,
-): StackPolicy | undefined {
+): StackPolicy & { readonly isDeletedFirst: boolean } {
     const urn = formatUrn(request.getParent(), request.getType(), request.getName());
     const planned = parsePolicy(urn, parseOutputs(request.getObject()?.toJavaScript()));
-    if (request.getIgnorechangesList().includes(findOutputNames(urn)?.document ?? "")) return undefined;
     const urns = [urn, ...listAliases(request)];
     // A parent's alias may give it yet another URN.
     const last =
         urns.flatMap((wanted) => stored.filter((each) => each.urn === wanted))[0] ??
         stored.find(({ arn = "" }) => hasArn(planned, arn));
-    return { ...planned, arn: last?.arn };
+    if (last === undefined) return { ...planned, isDeletedFirst: false };
+    const names = findOutputNames(urn);
+    const ignores = (...outputs: (string | undefined)[]): boolean =>
+        request.getIgnorechangesList().some((each) => outputs.includes(each));
+    const isNamed = planned.fullName !== undefined;
+    const isReplaced =
+        (isNamed && planned.fullName !== last.fullName && !ignores(names?.name, "path")) ||
+        ((planned.description ?? "") !== (last.description ?? "") && !ignores("description"));
+    return {
+        ...planned,
+        ...(ignores(names?.document) && { document: last.document }),
+        arn: last.arn,
+        // The provider deletes a policy first if the program has chosen its name.
+        isDeletedFirst: isReplaced && (isNamed || request.getDeletebeforereplace()),
+    };
 }
 
 function hasArn({ arn, fullName }: StackPolicy, wanted: string): boolean {
@@ -205,6 +219,7 @@ function parsePolicy(urn: string, { outputs, secretNames = [] }: StoredOutputs):
         urn,
         arn: typeof arn === "string" ? arn : undefined,
         fullName: typeof name === "string" && typeof path === "string" ? path + name : undefined,
+        description: read("description"),
         document: document === undefined || hasUnknown(document) ? UNKNOWN : document,
         isSecret: secretNames.includes(names?.document ?? ""),
     };

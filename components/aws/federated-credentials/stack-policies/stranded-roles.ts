@@ -2,8 +2,9 @@
 import { ATTEMPT_TYPE } from "../../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { parseAttempt } from "../../../../provider/shared/access/attempt";
+import { matchesAny } from "../../../../provider/shared/access/patterns";
 import type { Removal } from "../../../../provider/shared/access/removals";
-import { allowsAction } from "../../../../provider/shared/access/rights";
+import { allowsAction, type Right } from "../../../../provider/shared/access/rights";
 import { digestValues } from "../../../shared/drift/grant-values";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { filterRoles } from "../deployed-access";
@@ -16,8 +17,10 @@ import {
     type Rights,
 } from "../rights";
 
-/** Without these, the role that deploys cannot give itself the rest of the change. */
-const WRITING_ACTIONS = ["iam:PutRolePolicy", "iam:AttachRolePolicy", "iam:CreatePolicyVersion"];
+/** Without these, the role that deploys cannot give itself the rest of the change. The first two act on the role. */
+const ROLE_ACTIONS = ["iam:PutRolePolicy", "iam:AttachRolePolicy"];
+const WRITING_ACTIONS = [...ROLE_ACTIONS, "iam:CreatePolicyVersion"];
+const IAM_FULL_ACCESS = /^arn:[\w-]+:iam::aws:policy\/IAMFullAccess$/;
 
 /** What a role must have at every moment of an update. */
 interface Need {
@@ -26,12 +29,6 @@ interface Need {
 }
 
 const ANY_RIGHT: Need = { name: "all of its rights", isMet: ({ role }) => role.rights?.length !== 0 };
-const WRITING_RIGHTS = WRITING_ACTIONS.map((action): Need => ({
-    name: `${action}, with which Pulumi finishes the update`,
-    isMet: ({ role: { rights = [] }, hasAllRights }) =>
-        hasAllRights === true ||
-        rights.some((right) => ("name" in right ? right.unknown !== undefined : allowsAction(right, action))),
-}));
 
 /**
  * Lists what a role has today, and may lack once some of the stack's policies are written, in any order.
@@ -104,12 +101,20 @@ export function findStrandedRoles(
         const lacked = [
             ...listEndangered(children, role, stored, all, isReplaced ? { boundary } : undefined),
             ...listMovedInline(children, role, [...stored, ...written], planned[role]),
-        ].filter((need) => need.isMet(describeRights(planned[role])));
+        ].filter((need) => {
+            const after = describeRights(planned[role]);
+            const attached = filterOwn(children, role).map((child) => child.outputs.policyArn);
+            // What has left may be in a new policy that is only known by its ARN.
+            return (
+                need.isMet(after) ||
+                after.role.rights?.some((right) => "name" in right && !attached.includes(right.name))
+            );
+        });
         return {
             kind: "halfway",
             from: `the role "${role}"`,
             items: [...new Set(lacked.includes(ANY_RIGHT) ? [ANY_RIGHT] : lacked)].map(({ name }) => name),
-            fix: "add the new statements beside the old ones, and deploy. Remove the old ones in a later deployment",
+            fix: `add the new statements beside the old ones${outputs.permissionsBoundary ? ", also in today's boundary" : ""}, and deploy. Remove the old ones in a later deployment`,
         };
     });
 }
@@ -158,7 +163,19 @@ function meets(document: unknown, need: Need): boolean {
 }
 
 function listNeeds(children: readonly DeployedChild[], role: string): readonly Need[] {
-    return listDeployers(children).includes(role) ? [ANY_RIGHT, ...WRITING_RIGHTS] : [ANY_RIGHT];
+    if (!listDeployers(children).includes(role)) return [ANY_RIGHT];
+    const arn = filterRoles(children).find(({ suffix }) => suffix === role)?.outputs.arn;
+    const allows = (right: Right, action: string): boolean => {
+        if ("name" in right) return right.unknown !== undefined || IAM_FULL_ACCESS.test(right.name);
+        const isOnRole = typeof arn === "string" && ROLE_ACTIONS.includes(action);
+        return allowsAction(right, action) && (!isOnRole || matchesAny(right.resources, arn));
+    };
+    const writing = WRITING_ACTIONS.map((action): Need => ({
+        name: `${action}, with which Pulumi finishes the update`,
+        isMet: ({ role: { rights = [] }, hasAllRights }) =>
+            hasAllRights === true || rights.some((right) => allows(right, action)),
+    }));
+    return [ANY_RIGHT, ...writing];
 }
 
 function listDeployers(children: readonly DeployedChild[]): readonly string[] {

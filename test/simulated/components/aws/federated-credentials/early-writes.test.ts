@@ -225,6 +225,39 @@ describe("the deployer's right to write policies", () => {
         expect((await update(await deployAsRole(attaching(BOTH)), program)).refusal).toBe("");
     });
 
+    const beside =
+        (own: string, other: string, more = {}) =>
+        () => {
+            federate({ managedPolicies: { own: createPolicy("own", own).arn, other }, ...more });
+        };
+    const FULL_ACCESS = "arn:aws:iam::aws:policy/IAMFullAccess";
+
+    test.each([FULL_ACCESS, "arn:aws:iam::123456789012:policy/of-another-stack"])(
+        "moves to %s in two steps only",
+        async (arn) => {
+            const stack = await deployAsRole(attaching(BOTH));
+            await expect(stack.preview(beside(FILES, arn))).rejects.toThrow(HALFWAY);
+            expect((await update(stack, beside(BOTH, arn))).refusal).toBe("");
+            expect((await update(stack, beside(FILES, arn))).refusal).toBe("");
+        },
+    );
+
+    test("may move at once beside IAMFullAccess", async () => {
+        const stack = await deployAsRole(beside(BOTH, FULL_ACCESS));
+        const moved = beside(FILES, FULL_ACCESS, { inlinePolicies: { iam: IAM } });
+        expect((await update(stack, moved)).refusal).toBe("");
+    });
+
+    test.each([
+        ["app-*", expect.stringMatching(HALFWAY)],
+        ["de*", ""],
+    ])("only stays if it is about the role itself: %s", async (pattern, refusal) => {
+        const narrow = IAM.replace('"Resource":"*"', `"Resource":"arn:aws:iam::*:role/${pattern}"`);
+        expect((await update(await deployAsRole(attaching(BOTH)), split(narrow, IAM))).refusal).toEqual(
+            refusal,
+        );
+    });
+
     test("may move at once in a role that does not deploy", async () => {
         const stack = await deploy(attaching(BOTH));
         await expect(stack.update(split(FILES, IAM))).resolves.toBeUndefined();
@@ -296,6 +329,16 @@ describe("a role that has rights before and after the update", () => {
         expect((await update(stack, after)).refusal).toBe("");
     });
 
+    test("must have its new statements in a boundary that it leaves", async () => {
+        const stack = await deploy(bounding(FILES, FILES));
+        const { refusal, written } = await update(stack, attaching(QUEUES));
+        expect(refusal).toMatch(/could lock out a role halfway.*also in today's boundary/);
+        expect(refusal).not.toMatch(LOCKOUT);
+        expect(written).not.toContain("own");
+        expect((await update(stack, bounding(BOTH, BOTH))).refusal).toBe("");
+        expect((await update(stack, attaching(QUEUES))).refusal).toBe("");
+    });
+
     test("keeps a policy that is rewritten and detached at once, until it has the new one", async () => {
         const stack = await deploy(attaching(FILES));
         const next = () => {
@@ -330,5 +373,40 @@ describe("a role that has rights before and after the update", () => {
         const stack = await deploy(attaching(FILES));
         const allowLockout = /from-\w+/.exec(await stack.preview(declare()).then(() => "", String))?.[0];
         expect((await update(stack, declare({ allowLockout }))).refusal).toBe("");
+    });
+});
+
+describe("a role's policy that Pulumi replaces", () => {
+    const declare =
+        (args: object, opts = {}, isAttached = true) =>
+        () => {
+            const { arn } = new Policy("own", { policy: FILES, ...args }, opts);
+            federate({ inlinePolicies: { queues: QUEUES }, managedPolicies: isAttached ? { own: arn } : {} });
+        };
+    const [NAMED, DESCRIBED] = [{ name: "own" }, { description: "new" }];
+
+    test.each([
+        ["another name", NAMED, declare({ name: "other" })],
+        ["another path", NAMED, declare({ ...NAMED, path: "/team/" })],
+        ["a description", NAMED, declare({ ...NAMED, ...DESCRIBED })],
+        ["a description and deleteBeforeReplace", {}, declare(DESCRIBED, { deleteBeforeReplace: true })],
+    ])("is not deleted first for %s", async (_case, before, after) => {
+        expect(await update(await deploy(declare(before)), after)).toEqual({
+            refusal: expect.stringContaining("delete it before it creates the new one"),
+            written: [],
+        });
+    });
+
+    test.each([
+        ["Pulumi chooses its name", declare({}), declare(DESCRIBED)],
+        ["no role has it", declare(NAMED, {}, false), declare({ name: "other" }, {}, false)],
+        [
+            "the change is ignored",
+            declare(NAMED),
+            declare({ name: "other", ...DESCRIBED }, { ignoreChanges: ["name", "description"] }),
+        ],
+        ["only its tags change", declare(NAMED), declare({ ...NAMED, tags: { team: "a" } })],
+    ])("passes if %s", async (_case, before, after) => {
+        expect((await update(await deploy(before), after)).refusal).toBe("");
     });
 });
