@@ -151,7 +151,10 @@ export function listPolicies(resources: readonly DeployedResource[]): StackPolic
     return resources.filter(({ type }) => POLICY_TYPES.has(type)).map((each) => parsePolicy(each.urn, each));
 }
 
-/** Returns the policy that a registration writes, with its deployed ARN if it has one. */
+/**
+ * Returns the policy that a registration writes, with its deployed ARN if it has one. `isDeletedFirst` is only likely,
+ * because the engine has yet to apply transforms and `ignoreChanges`.
+ */
 export function findWrittenPolicy(
     stored: readonly StackPolicy[],
     request: RegisterResourceRequest,
@@ -164,16 +167,14 @@ export function findWrittenPolicy(
         urns.flatMap((wanted) => stored.filter((each) => each.urn === wanted))[0] ??
         stored.find(({ arn = "" }) => hasArn(planned, arn));
     if (last === undefined) return { ...planned, isDeletedFirst: false };
-    const names = findOutputNames(urn);
-    const ignores = (...outputs: (string | undefined)[]): boolean =>
-        request.getIgnorechangesList().some((each) => outputs.includes(each));
+    const isIgnored = request.getIgnorechangesList().includes(findOutputNames(urn)?.document ?? "");
     const isNamed = planned.fullName !== undefined;
     const isReplaced =
-        (isNamed && planned.fullName !== last.fullName && !ignores(names?.name, "path")) ||
-        ((planned.description ?? "") !== (last.description ?? "") && !ignores("description"));
+        (isNamed && planned.fullName !== last.fullName) ||
+        (planned.description ?? "") !== (last.description ?? "");
     return {
         ...planned,
-        ...(ignores(names?.document) && { document: last.document }),
+        ...(isIgnored && { document: last.document }),
         arn: last.arn,
         // The provider deletes a policy first if the program has chosen its name.
         isDeletedFirst: isReplaced && (isNamed || request.getDeletebeforereplace()),

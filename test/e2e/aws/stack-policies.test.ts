@@ -47,9 +47,9 @@ describe("a managed policy that the stack declares", function () {
         );
         const shared = String((await owner.up()).outputs.arn?.value);
         const declare =
-            (effect: string, action: string, branch = "master", boundary?: string) =>
+            (effect: string, action: string, branch = "master", boundary?: string, name = "ci") =>
             async () => {
-                const own = new Policy("ci", { name: "ci", policy: toDocument(effect, action) }).arn;
+                const own = new Policy("ci", { name, policy: toDocument(effect, action) }).arn;
                 // Pulumi gets the policy before the component exists.
                 await sleep(2_000);
                 const managedPolicies = { own, shared: Policy.get("shared", shared).arn };
@@ -74,7 +74,15 @@ describe("a managed policy that the stack declares", function () {
         const { Versions } = await iam.listPolicyVersions({ PolicyArn: shared.replace(/\/.*/, "/ci") });
         const { Role } = await iam.getRole({ RoleName: "ci" });
         assert.deepEqual([Versions?.length, Role?.PermissionsBoundary], [1, undefined]);
-        assert.match((await stack.up({ program: declare("Allow", "s3:GetObject", "main") })).stdout, MOVE);
+        const start = awsMock.calls.length;
+        const renamed = declare("Allow", "s3:GetObject", "main", undefined, "renamed");
+        assert.match((await stack.up({ program: renamed })).stdout, MOVE);
+        const writes = ["CreatePolicy", "AttachRolePolicy", "DetachRolePolicy", "DeletePolicy"];
+        const actions = [...new Set(awsMock.calls.slice(start).map(({ action }) => action))];
+        assert.deepEqual(
+            actions.filter((action) => writes.includes(action)),
+            writes,
+        );
     });
 
     it("is read in Python", async function () {

@@ -76,11 +76,9 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
         const found = findDeployment(state, { urn, outputs, aliasUrns: [] });
         const children = found.status === "found" ? found.children : [];
         const roles = listAttached(children).filter(({ arn }) => arn === policy.arn);
+        // If the name stays, the creation then fails, and the roles keep the old policy.
         if (policy.isDeletedFirst && roles.length > 0)
-            await refuse(name, {
-                problem: `${subject} is unchanged, because another name, path or description makes Pulumi delete it before it creates the new one. Meanwhile, the roles of "${name}" would not have it.`,
-                remedy: "Keep it as it is, and add the new one as another resource, under another name and label. Remove the old one in the next deployment.",
-            });
+            request.setDeletebeforereplace(false).setDeletebeforereplacedefined(true);
         if (roles.every(({ role }) => listEndangered(children, String(role), stored, written).length === 0))
             continue;
         held.push(policy);
@@ -88,18 +86,15 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
         const hasPassed = (await review?.(`${subject} is unchanged`)) ?? false;
         // The run is about to fail.
         if (getRefusalState().isRefused) return new Promise(() => undefined);
-        if (hasPassed || !locksOut(children, [...stored, ...written])) continue;
-        await refuse(name, {
+        const stack = pulumi.runtime.getStackResource();
+        if (hasPassed || stack === undefined || !locksOut(children, [...stored, ...written])) continue;
+        const error = new PortcullisError({
+            code: "Lockout",
             problem: `${subject} is unchanged, because its new document leaves no rights to the role that deploys, or to any role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,
             remedy: `Take the policy out of the component's ${quoteArgument("dependsOn")}. The update then checks the change, and says how to confirm it.`,
         });
+        await createGuard(name, stack)(() => Promise.reject(error));
     }
-}
-
-async function refuse(component: string, texts: Record<"problem" | "remedy", string>): Promise<void> {
-    const stack = pulumi.runtime.getStackResource();
-    const error = new PortcullisError({ code: "Lockout", ...texts });
-    if (stack) await createGuard(component, stack)(() => Promise.reject(error));
 }
 
 /** Lets held policies ask the component. Returns what a role must wait for before it gets another boundary. */

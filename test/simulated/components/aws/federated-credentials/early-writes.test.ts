@@ -5,6 +5,7 @@ import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
 import type { FederatedRoleArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
+import { delayRegistrations } from "../../../../../provider/engine/classes/internals";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 
 beforeEach(() => {
@@ -386,27 +387,27 @@ describe("a role's policy that Pulumi replaces", () => {
     const [NAMED, DESCRIBED] = [{ name: "own" }, { description: "new" }];
 
     test.each([
-        ["another name", NAMED, declare({ name: "other" })],
-        ["another path", NAMED, declare({ ...NAMED, path: "/team/" })],
-        ["a description", NAMED, declare({ ...NAMED, ...DESCRIBED })],
-        ["a description and deleteBeforeReplace", {}, declare(DESCRIBED, { deleteBeforeReplace: true })],
-    ])("is not deleted first for %s", async (_case, before, after) => {
-        expect(await update(await deploy(declare(before)), after)).toEqual({
-            refusal: expect.stringContaining("delete it before it creates the new one"),
-            written: [],
+        ["another name", declare(NAMED), declare({ name: "other" }), false],
+        ["another path", declare(NAMED), declare({ ...NAMED, path: "/team/" }), false],
+        ["a description", declare(NAMED), declare({ ...NAMED, ...DESCRIBED }), false],
+        ["deleteBeforeReplace", declare({}), declare(DESCRIBED, { deleteBeforeReplace: true }), false],
+        ["a name that Pulumi chooses", declare({}), declare(DESCRIBED), undefined],
+        ["no role", declare(NAMED, {}, false), declare({ name: "other" }, {}, false), undefined],
+        ["other tags", declare(NAMED), declare({ ...NAMED, tags: { team: "a" } }), undefined],
+    ])("is created first, or left to the provider: %s", async (_case, before, after, wanted) => {
+        const sent: unknown[] = [];
+        const { refusal } = await update(await deploy(before), () => {
+            delayRegistrations((request) => {
+                if (request.getName() === "own")
+                    sent.push(
+                        request.getDeletebeforereplacedefined()
+                            ? request.getDeletebeforereplace()
+                            : undefined,
+                    );
+                return undefined;
+            }, pulumi.runtime.getMonitor());
+            after();
         });
-    });
-
-    test.each([
-        ["Pulumi chooses its name", declare({}), declare(DESCRIBED)],
-        ["no role has it", declare(NAMED, {}, false), declare({ name: "other" }, {}, false)],
-        [
-            "the change is ignored",
-            declare(NAMED),
-            declare({ name: "other", ...DESCRIBED }, { ignoreChanges: ["name", "description"] }),
-        ],
-        ["only its tags change", declare(NAMED), declare({ ...NAMED, tags: { team: "a" } })],
-    ])("passes if %s", async (_case, before, after) => {
-        expect((await update(await deploy(before), after)).refusal).toBe("");
+        expect([refusal, sent]).toEqual(["", [wanted]]);
     });
 });
