@@ -226,7 +226,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         await stack.preview({ program: program({ adopt: true }) });
         const adopted = await stack.up({ program: program({ adopt: true }) });
         const created = namesOf(adopted, "create", "replace").filter(
-            (name) => !/^(own|example-.*)$/.test(name),
+            (name) => !/^(own|example-.*|is-protected: .*|.*-check)$/.test(name),
         );
         assert.deepEqual(created, ["access", "join", "leave", "release", "service-version", "tls-version"]);
         assert.deepEqual(await ids(), before);

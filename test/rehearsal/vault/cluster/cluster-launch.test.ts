@@ -80,7 +80,7 @@ describe("a VaultCluster whose launches fail, on the real AWS provider", functio
             assert.match((await failureOf(stack.up())).message, reason);
             assert.equal(listCalls("PutLifecycleHook").length, 2);
             assert.equal(listCalls("DescribeScalingActivities").at(-1)?.accessKeyId, "explicit");
-            assert.match((await failureOf(stack.up())).message, reason);
+            assert.match((await failureOf(stack.up({ refresh: true }))).message, reason);
 
             args = { ...args, instanceTypes: ["t3.small", "c7i-flex.large", "m7i-flex.large"] };
             aws.use({
@@ -89,7 +89,7 @@ describe("a VaultCluster whose launches fail, on the real AWS provider", functio
                     return next();
                 },
             });
-            assert.doesNotMatch(toldBy(await stack.up()), /replaced/);
+            assert.doesNotMatch(toldBy(await stack.up({ refresh: true })), /replaced/);
             assert.deepEqual(listCalls("StartInstanceRefresh"), []);
             assert.deepEqual(changesOf(await stack.preview()), {});
         }));
