@@ -17,7 +17,7 @@ import { EC, openOperator, type Operator } from "../../support/pki/signing";
 import { requireProviders } from "../../support/shared/providers";
 import { foundOrSkip } from "../../support/shared/skip";
 import { VaultApi } from "../../support/vault/vault-api";
-import { DOMAIN, outputOf, vaultPkiProgram } from "../../support/vault/vault-pki-program";
+import { DOMAIN, outputOf, readLockoutToken, vaultPkiProgram } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
 
 const leafSchema = z.object({ certificate: z.string(), ca_chain: z.array(z.string()) });
@@ -34,10 +34,11 @@ for (const [product, findProgram] of Object.entries({ OpenBao: findOpenBao, Vaul
             get(vault.server.url + url, (answer) => answer.pipe(response)),
         );
 
-        const program = (signed?: SignedIssuerArgs) => {
+        const program = (signed?: SignedIssuerArgs, allowLockout?: string) => {
             const revocationUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
             return vaultPkiProgram(vault, {
                 signed,
+                allowLockout,
                 revocationUrl,
                 snapshot: undefined,
                 drill: undefined,
@@ -45,9 +46,13 @@ for (const [product, findProgram] of Object.entries({ OpenBao: findOpenBao, Vaul
         };
 
         /** Deploys the chain as one PKCS#7 file, and returns a leaf with the chain that Vault sends. */
-        async function issueBelow(chain: readonly string[]) {
+        async function issueBelow(chain: readonly string[], replacesRoot = false) {
             const file = packChain(operator, chain.toReversed()).toString("base64");
-            await stack.up({ program: program({ issuer: file, root: file }) });
+            const signed = { issuer: file, root: file };
+            const token = replacesRoot
+                ? await readLockoutToken(stack.preview({ program: program(signed) }))
+                : undefined;
+            await stack.up({ program: program(signed, token) });
             operator.request("leaf", `/CN=shop.${DOMAIN}`, EC);
             const issue = () =>
                 api.ok("POST", "pki_private_issuer/sign/server", { csr: operator.read("leaf.csr") });
@@ -108,7 +113,10 @@ for (const [product, findProgram] of Object.entries({ OpenBao: findOpenBao, Vaul
         });
 
         it("works directly below a root, even without the right to sign lists", async () => {
-            await issueBelow(signWithOpenSsl(operator, [{}, { extensions: { keyUsage: "keyCertSign" } }]));
+            await issueBelow(
+                signWithOpenSsl(operator, [{}, { extensions: { keyUsage: "keyCertSign" } }]),
+                true,
+            );
         });
     });
 }

@@ -158,7 +158,7 @@ describe("what outlives a stack, on the real AWS provider", function () {
     it("refuses a region whose replica has left the state", async () => {
         const [urn = ""] =
             /urn:[^"]+:ReplicaKey::[^"]+/.exec(JSON.stringify(await stack.exportState())) ?? [];
-        await stack.command(["state", "delete", "--yes", "--force", urn]);
+        await stack.command(["state", "delete", "--yes", "--force", "--target-dependents", urn]);
         assert.match(
             (await failureOf(stack.preview({ exclude }))).message,
             /already has a replica.*adoptKeyArn/,

@@ -46,7 +46,8 @@ for (const [product, findProgram] of [
         async function save(environment = {}): Promise<void> {
             const { code, out, err } = await scene.run(
                 scene.first,
-                ["snapshot", "save", ...BUCKET, ...login],
+                // The name tells that both addresses are one server's.
+                ["snapshot", "save", ...BUCKET, ...login, "--saved-by", "nightly"],
                 environment,
             );
             assert.equal(code, 0, err);
@@ -125,7 +126,8 @@ for (const [product, findProgram] of [
             });
             const text = gunzipSync(Buffer.from(readText(xml, "userData"), "base64")).toString();
             const userData = Buffer.from(removeLimits(text)).toString("base64");
-            scene.proxy.use({ "ec2:DescribeLaunchTemplateVersions": (call) => success(call, { userData }) });
+            const answer = { launchTemplateVersionSet: [{ launchTemplateData: { userData } }] };
+            scene.proxy.use({ "ec2:DescribeLaunchTemplateVersions": (call) => success(call, answer) });
             await scene.call(first, "POST", "sys/seal");
             const command = [
                 ...readPageCommand("All of Vault's nodes", 0),
