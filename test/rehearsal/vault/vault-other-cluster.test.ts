@@ -150,7 +150,10 @@ describe("a stack that has initialised a Vault cluster", function () {
         await stack.up();
         gate.reset({ at: 0, when: "before", forGood: true });
         assert.deepEqual(changesOf(await stack.preview()), {});
-        assert.equal(gate.calls.length, 1);
+        assert.deepEqual(gate.calls.map(({ path }) => path).sort(), [
+            "/v1/auth/cert/login",
+            "/v1/sys/seal-status",
+        ]);
     });
 
     it("follows saved plans where the holders' keys are unknown at preview", async () => {

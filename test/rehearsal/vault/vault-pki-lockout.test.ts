@@ -137,16 +137,19 @@ describe("VaultPki against lock-outs", function () {
         assert.match(printed, /might lock everybody out.*certManager\.boundCidrs/);
     });
 
-    it("does not count a failed deployment, and locks out those whom it named once that is confirmed", async () => {
+    it("goes by what a failed deployment has written to the server", async () => {
         proxy.intercept(({ method, url }) =>
             method !== "GET" && url === "/v1/auth/approle/role/drill" ? "refuse" : undefined,
         );
         await failureOf(stack.up(boundTo([SECOND, THIRD], { drill: { tokenTtl: "5m" } })));
         proxy.intercept(undefined);
         assert.deepEqual(await signIn(), [false, true, true]);
-        const allowLockout = await readLockoutToken(stack.preview({ ...boundTo([THIRD]), refresh: true }));
-        const printed = printedBy(await stack.up({ ...boundTo([THIRD], { allowLockout }), refresh: true }));
-        assert.match(printed, /- cert-manager, snapshot: from 127\.0\.1\.0\/24/);
+        assert.match(
+            await refusalOf(stack.preview({ ...boundTo([FIRST]), refresh: true })),
+            /lock out everybody/,
+        );
+        const printed = printedBy(await stack.up({ ...boundTo([THIRD]), refresh: true }));
+        assert.match(printed, /- cert-manager, snapshot: from 127\.0\.2\.0\/24/);
         await assertAdmitted([false, false, true]);
     });
 

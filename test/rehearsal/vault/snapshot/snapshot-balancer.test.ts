@@ -87,6 +87,8 @@ describe("behind a balancer, with nodes that clients cannot reach", function () 
         PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: role.secretIdFile,
         PORTCULLIS_SNAPSHOT_BUCKET: BUCKET,
         PORTCULLIS_SNAPSHOT_CLUSTER: "main",
+        // One job saves through many addresses.
+        PORTCULLIS_SNAPSHOT_SAVED_BY: "nightly",
         PORTCULLIS_SNAPSHOT_S3_ENDPOINT: at.moto.url,
     });
     const run = (url: string, ...args: readonly string[]) =>

@@ -192,7 +192,8 @@ describe("the commands of the pages on snapshots", function () {
     });
 
     it("save, drill and restore with VAULT_NAMESPACE, and say why a role of that namespace cannot save", async () => {
-        const team = { VAULT_NAMESPACE: "team/" };
+        // The folder of the other tests also has the snapshots of a second server.
+        const team = { VAULT_NAMESPACE: "team/", PORTCULLIS_SNAPSHOT_CLUSTER: "team" };
         const save = "npx portcullis snapshot save";
         await succeeds("bao secrets disable team/kv; bao namespace create team");
         assert.match(await succeeds(save, team), /"mount":"portcullis-canary"/);
@@ -214,7 +215,7 @@ describe("the commands of the pages on snapshots", function () {
         const drill = `npx portcullis snapshot drill --isolated --server bao --seal-file seal.hcl ${role}`;
         assert.match(await succeeds(drill, team), /"compared":"canary"/);
         assert.match(
-            await succeeds("npx portcullis snapshot restore latest --confirm main", team),
+            await succeeds("npx portcullis snapshot restore latest --confirm team", team),
             /"result":"restored"/,
         );
     });

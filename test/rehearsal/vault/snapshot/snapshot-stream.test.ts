@@ -21,6 +21,7 @@ import {
     createOpensslAuthority,
     type OpensslAuthority,
 } from "../../../../tools/services/pki/openssl-authority";
+import { fetchNodeRelease, NODE_24 } from "../../../../tools/services/shared/node-release";
 
 const savedSchema = z.object({
     saved: z.string(),
@@ -42,7 +43,7 @@ describe("the stream of a snapshot's save", function () {
     let authority: OpensslAuthority;
     let program: SnapshotProgram;
 
-    before(function () {
+    before(async function () {
         foundOrSkip(
             this,
             process.platform === "linux" ? {} : { missing: "only Linux tells peaks of memory" },
@@ -50,7 +51,8 @@ describe("the stream of a snapshot's save", function () {
         directory = mkdtempSync(join(tmpdir(), "portcullis-stream-"));
         authority = createOpensslAuthority(join(directory, "tls"));
         writeFileSync(join(directory, "ca.pem"), authority.certificatePem);
-        program = snapshotProgram(directory);
+        // The limit is that of VaultBackup's job, whose image has this Node.
+        program = snapshotProgram(directory, foundOrSkip(this, await fetchNodeRelease(NODE_24)).node);
     });
     after(() => {
         rmSync(directory, { recursive: true, force: true });
