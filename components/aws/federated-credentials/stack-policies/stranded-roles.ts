@@ -127,6 +127,7 @@ function listMovedInline(
     planned: unknown,
 ): readonly Need[] {
     const inline = toObject(toObject(planned).inline);
+    if (Object.keys(inline).length < 2) return [];
     const changed = filterOwn(children, role).filter(({ outputs: { name, policy } }) => {
         const next = policy === undefined ? undefined : inline[String(name)];
         return next !== undefined && digestValues(next) !== digestValues(policy);
