@@ -29,7 +29,7 @@ export async function exploreGivenUp(
     point: Prepared,
     instead: Graph,
     crash: Crash,
-): Promise<{ outcome: Outcome; shape: Shape }> {
+): Promise<{ outcome: Outcome; shape: Shape; wasStopped: boolean }> {
     const account = accountOf(point);
     const random = seeded(crash.at);
     let holders = point.state;
@@ -53,7 +53,8 @@ export async function exploreGivenUp(
         return [engine, failure];
     };
 
-    await run(point.scenario.target, crash);
+    // The number of calls depends on their order, so the run may end before the crash.
+    const wasStopped = (await run(point.scenario.target, crash))[1] !== undefined;
     const tryInstead = async (): Promise<boolean> => {
         const [engine, failure] = await run(instead);
         if (failure !== undefined) {
@@ -64,11 +65,11 @@ export async function exploreGivenUp(
         assert.deepEqual(await engine.preview(instead), []);
         return true;
     };
-    if (await tryInstead()) return { outcome: "deployed", shape: shapeOf(account) };
+    if (await tryInstead()) return { outcome: "deployed", shape: shapeOf(account), wasStopped };
     const [finished, failure] = await run(point.scenario.target);
     if (failure !== undefined) throw failure;
     assertFinished(account, finished.state);
     assert.deepEqual(shapeOf(account), point.expected);
     const outcome = (await tryInstead()) ? "refused, then deployed" : "refused, then refused";
-    return { outcome, shape: shapeOf(account) };
+    return { outcome, shape: shapeOf(account), wasStopped };
 }
