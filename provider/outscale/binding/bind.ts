@@ -3,6 +3,7 @@ import { isKnown } from "../../engine/inputs";
 import { NOTHING_CHANGED, PartialFailure, type ResourceType } from "../../engine/resource";
 import { withFallbackCertificates, type ApiContext } from "../lockout/account-access";
 import type { OutscaleApi } from "../api/client";
+import { isRefusedByRules } from "../api/errors";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
 import { getRunState } from "../run-state";
 import type { CertificateInputs } from "../schemas";
@@ -64,8 +65,14 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
                 return { replaces: [], ...changes, changed: [...(changes?.changed ?? []), "accountId"] };
             }
             if (findDrift === undefined) return NOTHING_CHANGED;
-            const checkDrift = (driftContext: ApiContext) =>
+            const compare = (driftContext: ApiContext) =>
                 findDrift(id, state, inputs, withAccountCheck(driftContext, state));
+            // An object that was imported, or is older than the rules, may name no certificate of its own.
+            const checkDrift = (driftContext: ApiContext) =>
+                compare(driftContext).catch(async (error: unknown) => {
+                    if (state.plan !== undefined || !isRefusedByRules(error)) throw error;
+                    return compare(await withStackCertificates(driftContext));
+                });
             return context.declared.isDeployment
                 ? checkDrift(context)
                 : ((await runIfOnline(context, checkDrift)) ?? NOTHING_CHANGED);

@@ -66,3 +66,19 @@ describe.each([
         expect(calls.map(({ call }) => call)).toEqual(["ReadAccounts"]);
     });
 });
+
+it("compares a rule that names no certificate with the closed account, by the stack's certificate", async () => {
+    await (deployed ??= stack.up(program));
+    const process = stack.startProvider();
+    process.declared.hasProgram = true;
+    process.declared.markDeployment();
+    const plan = revealSecrets(stack.find("account-plan").outputs);
+    process.declared.add("outscale:ApiAccessPlan", { inputs: plan, last: plan });
+    const rule = stack.find("account-rule-certificate-1");
+    const provider = process.getProvider(rule);
+    const [state, inputs] = [revealSecrets(rule.outputs), { ...rule.checkedInputs }];
+    await provider.diff(rule.id, state, inputs);
+    const alone = { plan: undefined, clientCertificates: [] };
+    const found = await provider.diff(rule.id, { ...state, ...alone }, { ...inputs, ...alone });
+    expect(found.changes).toBe(false);
+});
