@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { before, describe, it } from "mocha";
+import { after, before, describe, it } from "mocha";
 import type { AccountMfaArgs } from "../../../sdk";
 import { EC, OFFICE, serialsOf } from "../../support/outscale/account-program";
 import {
@@ -11,22 +11,19 @@ import {
     getsIn,
     mfa,
     README,
-    UNKNOWN_SECRET_IN_PLAN,
     useCredentials,
     type Scene,
 } from "../../support/outscale/commands";
 import { changesOf } from "../../support/shared/deployment";
-import { failureOf } from "../../support/shared/secrets";
 
-describeOnBothProviders("a saved plan that the newest Pulumi rejects", (scene) => {
-    it("locks nobody out, and a run without it finishes the change", async () => {
+describeOnBothProviders("a saved plan on the newest Pulumi", (scene) => {
+    it("rotates the CA, and locks nobody out", async () => {
         const { stack, directory, emulator } = scene.deployment;
         const program = mfa({ authority: { ...EC, generation: 2 } });
         const run = { program, plan: join(directory, "plan.json") };
         await stack.preview(run);
-        assert.match((await failureOf(stack.up(run))).message, UNKNOWN_SECRET_IN_PLAN);
+        await stack.up(run);
         assert.ok(await getsIn(emulator, scene.holders.operator));
-        await stack.up({ program });
         assert.deepEqual(changesOf(await stack.preview({ program })), {});
     });
 });
@@ -34,6 +31,10 @@ describeOnBothProviders("a saved plan that the newest Pulumi rejects", (scene) =
 describe("on the older Pulumi", () => {
     before(() => {
         process.env.PORTCULLIS_OLDER_PULUMI = "1";
+    });
+    // The worker goes on to other files.
+    after(() => {
+        delete process.env.PORTCULLIS_OLDER_PULUMI;
     });
     describeOnBothProviders("a saved plan", testSavedPlans);
 });

@@ -222,7 +222,11 @@ describe("the guide to a multi-factor account, on the real engine", function () 
     });
 
     it("then opens to certificates alone", async () => {
-        await up(CERTIFICATES_ALONE, true);
+        const { message } = await failureOf(
+            deployment.stack.preview({ program: program(CERTIFICATES_ALONE, true) }),
+        );
+        const allowLockout = /allowLockout:\s+"(.+?)"/.exec(message)?.[1] ?? assert.fail(message);
+        await up({ ...CERTIFICATES_ALONE, allowLockout }, true);
         assert.deepEqual(await whoGetsIn("ReadVms"), {
             anybody: REFUSED,
             office: REFUSED,

@@ -169,9 +169,13 @@ export async function listForeignAuthorities(survey: Survey, mount: string): Pro
 
 export async function listForeignAppRoles(survey: Survey, authMount: string): Promise<readonly string[]> {
     const declared = APP_ROLE_PROPERTIES.map((property) => survey.settings[property]?.name.toLowerCase());
+    // A killed update may have written a role that the program no longer declares. The state then has its policy.
+    const mayBeOwn = (name: string): boolean =>
+        declared.includes(name) ||
+        survey.stored.paths.includes(buildPolicyPath(buildPolicyName(survey.settings.mount, name)));
     const isOwn = async (name: string): Promise<boolean> =>
         survey.stored.paths.includes(buildAppRolePath(authMount, name)) ||
-        (declared.includes(name) && (await findAppRole(survey, authMount, name))?.isRecognized === true);
+        (mayBeOwn(name) && (await findAppRole(survey, authMount, name))?.isRecognized === true);
     return describeAll(
         "AppRole",
         await rejectOwn(await survey.lookups.list(`auth/${authMount}/role`), isOwn),

@@ -5,7 +5,10 @@ import { markDescription, markPolicy } from "../../../../../components/vault/own
 import type { VaultPkiArgs } from "../../../../../components/vault/vault-pki/args";
 import { buildSignPolicy } from "../../../../../components/vault/vault-pki/auth/policies";
 import { deriveIssuerName } from "../../../../../components/vault/vault-pki/authority/issuer";
-import { CANARY_DESCRIPTION } from "../../../../../components/vault/vault-pki/existing/survey";
+import {
+    CANARY_DESCRIPTION,
+    listForeignAppRoles,
+} from "../../../../../components/vault/vault-pki/existing/survey";
 import { VaultPki } from "../../../../../components/vault/vault-pki/vault-pki";
 import { deploy, preview } from "../../../../../sdk/testing";
 import { currentAuthority } from "../../../../support/pki/certificates";
@@ -396,4 +399,23 @@ describe("a later update", () => {
             serve({ ...otherRoot, "pki/roles/databases": { issuer_ref: "own" } }),
         );
     });
+});
+
+test.each([
+    ["a killed update has written it after its policy", OWN_APP_ROLE, [POLICY], []],
+    ["the state lacks its policy", OWN_APP_ROLE, [], ['the AppRole "cert-manager"']],
+    [
+        "it has other settings",
+        { ...OWN_APP_ROLE, token_type: "service" },
+        [POLICY],
+        ['the AppRole "cert-manager"'],
+    ],
+])("whose an undeclared AppRole is, if %s", async (_case, role, paths, foreign) => {
+    const lookups = {
+        list: (path: string) =>
+            Promise.resolve([path.startsWith("auth/") ? "cert-manager" : "pki-cert-manager"]),
+        readListed: () => Promise.resolve(role),
+    };
+    const survey = { lookups, settings: { mount: "pki" }, stored: { mount: "pki", paths } };
+    expect(await listForeignAppRoles(survey as never, "approle")).toEqual(foreign);
 });
