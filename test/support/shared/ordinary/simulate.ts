@@ -35,8 +35,8 @@ export interface Run {
 export interface RunOptions extends ProviderOptions {
     /** Whether the program is to take the engine for Pulumi's usual mocks, and so looks nothing up. */
     readonly isMocked?: boolean;
-    /** Other answers of functions, including the engine's own. */
-    readonly functions?: Readonly<Record<string, Properties>>;
+    /** Other answers of functions, including the engine's own. An error makes the call fail. */
+    readonly functions?: Readonly<Record<string, Properties | Error>>;
 }
 
 const LIMIT_MS = 60_000;
@@ -48,7 +48,11 @@ export async function simulate(before: State, program: () => void, options: RunO
         createStrictProviders(options),
     );
     const call = run.call.bind(run);
-    run.call = async (args) => options.functions?.[args.token] ?? (await call(args));
+    run.call = async (args) => {
+        const answer = options.functions?.[args.token];
+        if (answer instanceof Error) throw answer;
+        return answer ?? (await call(args));
+    };
     const declare = (): void => {
         if (options.isMocked === true) Object.assign(pulumi.runtime.getMonitor() ?? {}, { mocks: {} });
         program();

@@ -64,10 +64,10 @@ function answerLookups() {
         "aws:iam/getSamlProvider:getSamlProvider": provider,
         "aws:iam/getRole:getRole": { ...role, managedPolicyArns: undefined, inlinePolicies: undefined },
         "aws:index/getDefaultTags:getDefaultTags": { tags: defaultTags },
-        ...(hasPolicyFunctions && {
-            "aws:iam/getRolePolicyAttachments:getRolePolicyAttachments": { attachedPolicies },
-            "aws:iam/getRolePolicies:getRolePolicies": { policyNames: listInline().map(({ name }) => name) },
-        }),
+        "aws:iam/getRolePolicyAttachments:getRolePolicyAttachments": hasPolicyFunctions
+            ? { attachedPolicies }
+            : new Error("AccessDenied"),
+        "aws:iam/getRolePolicies:getRolePolicies": { policyNames: listInline().map(({ name }) => name) },
     };
 }
 
