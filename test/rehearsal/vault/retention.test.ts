@@ -178,7 +178,11 @@ describe("what outlives a stack, on the real AWS provider", function () {
         await run(
             `aws route53 change-resource-record-sets ${zone} --change-batch '${JSON.stringify({ Changes })}'`,
         );
-        const { changes } = await stack.up({ program: () => declareAll(outputs.KEY_ARN), exclude });
+        const { changes } = await stack.up({
+            program: () => declareAll(outputs.KEY_ARN),
+            exclude,
+            refresh: true,
+        });
         assert.equal(changes.import, 1);
         const from = aws.calls.length;
         await stack.destroy();

@@ -27,6 +27,8 @@ const SIZE = 41e6;
 /** A transfer outlasts their `max_request_duration` of 90 s, and the S3 client's 120 s for a request. */
 const RATE = SIZE / 125;
 const BUCKET = ["--bucket", "example-vault-backup", "--cluster", "vault-backup"];
+/** A save at another address counts as another job's, which would make `latest` ambiguous. */
+const OTHER_FOLDER = BUCKET.with(-1, "slow-link");
 const RESTORE = ["snapshot", "restore", "latest", ...BUCKET, "--confirm", "vault-backup"];
 const savedSchema = z.object({ manifest: z.object({ size: z.number() }) });
 const tokenSchema = z.object({ auth: z.object({ client_token: z.string() }) });
@@ -43,11 +45,10 @@ for (const [product, findProgram] of [
         let login: readonly string[];
         let slow: { VAULT_ADDR: string };
 
-        async function save(environment = {}): Promise<void> {
+        async function save(environment = {}, folder = BUCKET): Promise<void> {
             const { code, out, err } = await scene.run(
                 scene.first,
-                // The name tells that both addresses are one server's.
-                ["snapshot", "save", ...BUCKET, ...login, "--saved-by", "nightly"],
+                ["snapshot", "save", ...folder, ...login],
                 environment,
             );
             assert.equal(code, 0, err);
@@ -88,7 +89,7 @@ for (const [product, findProgram] of [
         // Undefined if the suite was skipped.
         after(() => (scene as RebuildScene | undefined)?.close());
 
-        it("are saved and drilled", () => Promise.all([save(slow), drill()]));
+        it("are saved and drilled", () => Promise.all([save(slow, OTHER_FOLDER), drill()]));
 
         it("are restored, with a token that expires meanwhile", async () => {
             await scene.call(scene.first, "PUT", "notes/later", { text: "lost" });
