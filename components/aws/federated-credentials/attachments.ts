@@ -17,7 +17,7 @@ import { readList } from "../../shared/access/setting-values";
 import { readStoredAccess, type StoredAccess } from "../../shared/access/stored-access";
 import type { GrantOrder } from "../../shared/completion";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { createLabelAliases } from "../../shared/labels";
+import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { mayBeStackPolicy, type PolicyReader, type StackPolicy } from "../../shared/state/stack-policies";
 import { aws } from "./aws";
@@ -141,15 +141,38 @@ export function listRecordedPolicies(children: readonly DeployedChild[]): readon
     );
 }
 
+export interface PlannedRights {
+    readonly roles: Readonly<Record<string, PolicyInputs>>;
+    /** By ARN, the new documents of the stack's deployed policies, also of those that a role gives up. */
+    readonly rewritten: Promise<Readonly<Record<string, unknown>>>;
+    /** Whether a refusal still keeps them from being written. */
+    readonly isPending: boolean;
+}
+
+export function mapRewritten(
+    stored: readonly StackPolicy[],
+    planned: readonly StackPolicy[],
+): Record<string, unknown> {
+    const last = new Map(stored.map(({ arn, document }) => [arn, document]));
+    return Object.fromEntries(
+        planned.flatMap(({ arn, document }) =>
+            arn !== undefined && last.has(arn) && digestValues(last.get(arn)) !== digestValues(document)
+                ? [[arn, document]]
+                : [],
+        ),
+    );
+}
+
 /**
  * Adds the documents of the stack's own policies to each role's inputs, and lists those policies.
  * @param adoptedBoundaries by role, the ARNs of the boundaries that adopted roles keep
  */
 export function addDocuments(
-    { findPlanned }: PolicyReader,
+    { readChildren }: Pick<DeployedContext, "readChildren">,
+    { findPlanned, findDetached, listStored }: PolicyReader,
     byRole: Readonly<Record<string, PolicyInputs>>,
     adoptedBoundaries: Readonly<Record<string, Promise<unknown>>>,
-): { readonly rights: Record<string, PolicyInputs>; readonly listPolicies: () => Promise<StackPolicy[]> } {
+): { readonly rights: PlannedRights; readonly listPolicies: () => Promise<StackPolicy[]> } {
     const roles = Object.entries(byRole).map(([name, policies]) => {
         const boundary = policies.boundary ?? adoptedBoundaries[name];
         const arns = [boundary, ...Object.values(policies.managed)].filter(mayBeStackPolicy);
@@ -166,12 +189,24 @@ export function addDocuments(
         documents.catch(() => undefined);
         return { ...policies, documents };
     };
-    return {
-        rights: Object.fromEntries(
-            roles.map((role) => [role.name, role.arns.length > 0 ? complete(role) : role.policies]),
-        ),
-        listPolicies: async () => (await found).filter((policy) => policy !== undefined),
+    const listPolicies = async () => (await found).filter((policy) => policy !== undefined);
+    const isPending = pulumi.runtime.isDryRun();
+    const findRewritten = async () => {
+        const [children, stored, kept] = await Promise.all([readChildren(), listStored(), listPolicies()]);
+        const attached = listAttached(children).filter(({ role }) => isPending && String(role) in byRole);
+        const keptArns = new Set(kept.map(({ arn }) => arn));
+        const detached = stored.filter(
+            ({ arn }) => !keptArns.has(arn) && attached.some((each) => each.arn === arn),
+        );
+        return mapRewritten(stored, [...kept, ...(await Promise.all(detached.map(findDetached)))]);
     };
+    const rewritten = findRewritten();
+    // Avoid an unhandled rejection: the check reports the failure.
+    rewritten.catch(() => undefined);
+    const completed = roles.map(
+        (role) => [role.name, role.arns.length > 0 ? complete(role) : role.policies] as const,
+    );
+    return { rights: { roles: Object.fromEntries(completed), rewritten, isPending }, listPolicies };
 }
 
 /** An unknown output leaves the record open in a preview, for a saved plan. An update must still write the record. */

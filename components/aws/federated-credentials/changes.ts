@@ -13,7 +13,13 @@ import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/labels";
 import type { PolicyReader, StackPolicy } from "../../shared/state/stack-policies";
-import { addDocuments, findPolicyDrift, recordDocuments, listAttached } from "./attachments";
+import {
+    addDocuments,
+    findPolicyDrift,
+    recordDocuments,
+    listAttached,
+    type PlannedRights,
+} from "./attachments";
 import { listClosedRoles, listSamlRoles } from "./access";
 import { listExpiries } from "./expiries";
 import { listRoleSettings } from "./role";
@@ -33,8 +39,8 @@ import {
     selectBoundary,
     selectPolicies,
     spellOutPolicies,
+    toObject,
     withRights,
-    type PolicyInputs,
 } from "./rights";
 import { listRoles, type FederationSettings } from "./schema";
 import { findStrandedRoles } from "./stack-policies/stranded-roles";
@@ -133,7 +139,7 @@ export function declareSignIn(
     lookup: RoleLookup,
     adopted: Promise<AdoptedRoles>,
     reader: PolicyReader,
-): AccessDeclaration<SignInInputs, Record<string, PolicyInputs>> & { readonly found: Promise<Existing> } {
+): AccessDeclaration<SignInInputs, PlannedRights> & { readonly found: Promise<Existing> } {
     const { name } = context;
     const { saml } = args;
     const roles = listRoles(args.roles);
@@ -163,6 +169,7 @@ export function declareSignIn(
             return [role, arn] as const;
         });
     const documented = addDocuments(
+        context,
         reader,
         Object.fromEntries(rights),
         Object.fromEntries(adoptedBoundaries),
@@ -207,7 +214,7 @@ export function declareSignIn(
         describe: (values, policies) => ({
             gates: withRights([describePlanned(name, readDeclared(name, args, values), existing)], (role) =>
                 describeRights(
-                    policies[role],
+                    toObject(policies.roles)[role],
                     managed.has(role) ? undefined : existing.roles.get(role)?.properties.permissionsBoundary,
                 ),
             ),
@@ -232,7 +239,7 @@ export function declareSignIn(
             return spellOutPolicies(gates, await reader.listDeployed((arn) => hasPolicyByArn(gates, arn)));
         },
         listRemovals: (values, policies) => [
-            ...listRemovals(readDeclared(name, args, values), existing, policies),
+            ...listRemovals(readDeclared(name, args, values), existing, toObject(policies.roles)),
             ...deletions,
             ...findStrandedRoles(...deployed, policies),
         ],

@@ -53,7 +53,9 @@ export async function findDeployers(
         if (isUpdate) outcome = `Only ${part} may have changed`;
         return true;
     };
-    const isAtRisk = takesAway(deployed, planned);
+    const isAtRisk =
+        takesAway(deployed, planned) ||
+        (change.removals ?? []).some(({ deployer, items }) => deployer !== undefined && items.length > 0);
     // A preview may have no credentials, so it only asks if the answer matters.
     const isAsking = isAtRisk || isUpdate;
     const answer = await (

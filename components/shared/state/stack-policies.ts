@@ -30,7 +30,8 @@ export const POLICY_TYPES = new Map([
         { arn: "policyArn", name: "managedPolicyName", document: "policyDocument" },
     ],
 ]);
-const POLL = { attempts: 40, delayMs: 250 };
+/** A policy that no role names any more has usually left the program, so the wait for it is short. */
+const POLL = { attempts: 40, attemptsIfDetached: 8, delayMs: 250 };
 
 /** A managed policy that the stack declares, or reads with `get`. */
 export interface StackPolicy {
@@ -54,6 +55,8 @@ export interface PolicyReader {
     readonly findRegistered: (arn: unknown) => Promise<readonly StackPolicy[]>;
     /** Returns the policy that each input names as this run leaves it, or undefined for one from elsewhere. */
     readonly findPlanned: (arns: readonly unknown[]) => Promise<readonly (StackPolicy | undefined)[]>;
+    /** Returns a deployed policy that no input names as this run leaves it. */
+    readonly findDetached: (deployed: StackPolicy) => Promise<StackPolicy>;
 }
 
 /** Returns whether an input may name a policy of the stack. */
@@ -127,6 +130,9 @@ export function createPolicyReader(
     return {
         listStored,
         findRegistered: async (arn) => (await listCandidates(arn)).registered,
+        findDetached: async (deployed) =>
+            (await (neighbours ??= readNeighbours())).find(({ arn }) => arn === deployed.arn) ??
+            pollPolicy(deployed, POLL.attemptsIfDetached),
         listDeployed: async (isWanted) =>
             selectDeclared(
                 (await listStored()).filter(({ arn }) => arn !== undefined && isWanted(arn)),
@@ -198,8 +204,8 @@ async function readPolicies(resources: readonly pulumi.Resource[]): Promise<Stac
  * Reads a deployed policy that only its ARN leads to. The wait is bounded, because the program may have dropped it, or
  * may only declare it once the component has finished.
  */
-async function pollPolicy(deployed: StackPolicy): Promise<StackPolicy> {
-    for (let attempt = 0; attempt < POLL.attempts; attempt += 1) {
+async function pollPolicy(deployed: StackPolicy, attempts = POLL.attempts): Promise<StackPolicy> {
+    for (let attempt = 0; attempt < attempts; attempt += 1) {
         const registered = await readRegisteredOutputs(deployed.urn).catch(() => undefined);
         const policy = registered && parsePolicy(deployed.urn, registered);
         if (policy && hasArn(policy, deployed.arn ?? "")) return policy;

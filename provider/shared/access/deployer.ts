@@ -39,6 +39,17 @@ export interface AffectedDeployer {
     readonly isLockedOut: boolean;
 }
 
+/** Returns whether an identity runs this update, or has run a recent one. */
+export function mayDeploy(
+    identity: string,
+    deployer: Deployer | undefined,
+    last: LastDeployer | undefined,
+): boolean {
+    return (
+        deployer?.isUnknown === true || [deployer?.current, last?.identity, last?.former].includes(identity)
+    );
+}
+
 export function findAffectedDeployers(
     change: GateChange,
     deployer: Deployer,
@@ -46,11 +57,11 @@ export function findAffectedDeployers(
 ): readonly AffectedDeployer[] {
     const { identify, current, source, fix, isUnknown = false } = deployer;
     const affected = new Set([...change.lost, ...listReduced(change)].map(identify));
-    const known = [current, last?.identity, last?.former];
-    return [...new Set(isUnknown ? affected : known)].flatMap((identity) => {
-        const ways = change.before.filter((entry) => identity !== undefined && identify(entry) === identity);
+    return [...affected].flatMap((identity) => {
+        if (identity === undefined || !mayDeploy(identity, deployer, last)) return [];
+        const ways = change.before.filter((entry) => identify(entry) === identity);
         const [way] = ways;
-        if (way === undefined || !affected.has(identity)) return [];
+        if (way === undefined) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
         const name = isHidden(way) ? "[secret]" : getName(way);
         if (isUnknown)

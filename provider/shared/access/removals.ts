@@ -17,11 +17,13 @@ export interface Removal {
     /**
      * "swap" removes all that clients rely on, "opening" what keeps strangers out, and "protection" a block of the
      * program that protects. "subject" adds one that admits nobody. "halfway" removes a right only until the
-     * update has ended. Default: "adoption".
+     * update has ended, and "deployer" the right to undo the update. Default: "adoption".
      */
     readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
     readonly from: string;
+    /** The identity that must be a deployer for this to count. Default: it always counts. */
+    readonly deployer?: string;
     /** What it has, and the program does not declare. It may be empty. For an opening or a subject, whom it newly admits. */
     readonly items: readonly string[];
     /** What the confirmation is bound to. Default: `items`. */
@@ -39,6 +41,8 @@ const PROBLEMS = {
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
     halfway:
         "This change could lock out a role halfway, and for good if the update fails there, because Pulumi writes its policies one by one",
+    deployer:
+        "This change would lock out whoever deploys as this role, which could no longer write its own policies, even to undo the change",
     subject: "This change has a subject that probably no token has",
     protection: "This change would end a protection, because the program no longer declares it",
 };
@@ -55,6 +59,7 @@ const CONFIRMATIONS = [
     ["protection", CONFIRMED_REMOVAL, "confirmedRemoval"],
     ["swap", CONFIRMED_LOCKOUT, "confirmedLockout"],
     ["halfway", CONFIRMED_LOCKOUT, "confirmedLockout"],
+    ["deployer", CONFIRMED_LOCKOUT, "confirmedLockout"],
     ["subject", `${CONFIRMED_LOCKOUT}, unless tokens have this subject`, "confirmedLockout"],
 ] as const;
 

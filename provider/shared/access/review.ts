@@ -12,7 +12,7 @@ import {
     type GateChange,
     type ListPeople,
 } from "./compare";
-import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deployer";
+import { findAffectedDeployers, mayDeploy, type Deployer, type LastDeployer } from "./deployer";
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { formatVictims, lockoutError, undecidedError, type Lockout } from "./lockout-error";
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
@@ -89,7 +89,11 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
     const removals = [
         ...changes.flatMap((gateChange) => listMistakenSubjects(gateChange, secretRevision)),
         ...(change.removals ?? []),
-    ].filter(({ items }) => items.length > 0);
+    ].filter(
+        ({ items, deployer }) =>
+            items.length > 0 &&
+            (deployer === undefined || mayDeploy(deployer, change.deployer, change.lastDeployer)),
+    );
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
     const isConfirmed = decisions.some((decision) => decision.isConfirmed);

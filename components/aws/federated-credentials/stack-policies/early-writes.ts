@@ -23,7 +23,7 @@ import {
     type PolicyReader,
     type StackPolicy,
 } from "../../../shared/state/stack-policies";
-import { listAttached, toDocumentInput } from "../attachments";
+import { listAttached, mapRewritten, toDocumentInput } from "../attachments";
 import type { CheckContext } from "../context";
 import { filterRoles } from "../deployed-access";
 import { listDeployedInputs, selectPolicies } from "../rights";
@@ -87,10 +87,10 @@ async function holdPolicy(request: Parameters<typeof findWrittenPolicy>[1]): Pro
         // The run is about to fail.
         if (getRefusalState().isRefused) return new Promise(() => undefined);
         const stack = pulumi.runtime.getStackResource();
-        if (hasPassed || stack === undefined || !locksOut(children, [...stored, ...written])) continue;
+        if (hasPassed || stack === undefined || !locksOut(children, stored, written)) continue;
         const error = new PortcullisError({
             code: "Lockout",
-            problem: `${subject} is unchanged, because its new document leaves no rights to the role that deploys, or to any role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,
+            problem: `${subject} is unchanged, because its new document would lock out the role that deploys, or every role of "${name}". The component cannot check that, because it waits for the policy or has left the program.`,
             remedy: `Take the policy out of the component's ${quoteArgument("dependsOn")}. The update then checks the change, and says how to confirm it.`,
         });
         await createGuard(name, stack)(() => Promise.reject(error));
@@ -127,10 +127,11 @@ export function reviewEarlyWrites(
         });
         const isLate = (await waitAtMost(Promise.all(found))) === undefined;
         const [children, stored] = await Promise.all([readChildren(), reader.listStored()]);
-        const rights = mapValues(byRole, (policies, role) => ({
+        const roles = mapValues(byRole, (policies, role) => ({
             ...policies,
             ...foreseePolicies(policies, settled, children, role, stored),
         }));
+        const rights = { roles, rewritten: mapRewritten(stored, written), isPending: true };
         await check.reviewRights(rights, isLate ? `${outcome}. ${LATE}` : outcome);
         return true;
     };
@@ -175,14 +176,7 @@ function foreseePolicies(
         managed: arns,
         inline: Object.fromEntries(complete(Object.values(inline), "policy").entries()),
         boundary: limit,
-        documents: {
-            managed: mapValues(arns, findDocument),
-            boundary: findDocument(limit),
-            // The program may rewrite a policy that it also takes from the role.
-            others: Object.fromEntries(
-                written.flatMap(({ arn, document }) => (arn ? [[arn, document]] : [])),
-            ),
-        },
+        documents: { managed: mapValues(arns, findDocument), boundary: findDocument(limit) },
     };
 }
 

@@ -1,10 +1,8 @@
-/** Decides what a role may be left with halfway, because Pulumi writes its policies and its boundary one by one. */
+/** Decides what a role may be left with, also halfway, because Pulumi writes its policies and its boundary one by one. */
 import { ATTEMPT_TYPE } from "../../../../provider/engine/engine-names";
 import { UNKNOWN } from "../../../../provider/engine/resource";
 import { parseAttempt } from "../../../../provider/shared/access/attempt";
-import { matchesAny } from "../../../../provider/shared/access/patterns";
 import type { Removal } from "../../../../provider/shared/access/removals";
-import { allowsAction, type Right } from "../../../../provider/shared/access/rights";
 import { digestValues } from "../../../shared/drift/grant-values";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { filterRoles } from "../deployed-access";
@@ -16,19 +14,7 @@ import {
     type Documents,
     type Rights,
 } from "../rights";
-
-/** Without these, the role that deploys cannot give itself the rest of the change. The first two act on the role. */
-const ROLE_ACTIONS = ["iam:PutRolePolicy", "iam:AttachRolePolicy"];
-const WRITING_ACTIONS = [...ROLE_ACTIONS, "iam:CreatePolicyVersion"];
-const IAM_FULL_ACCESS = /^arn:[\w-]+:iam::aws:policy\/IAMFullAccess$/;
-
-/** What a role must have at every moment of an update. */
-interface Need {
-    readonly name: string;
-    readonly isMet: (rights: Rights) => boolean;
-}
-
-const ANY_RIGHT: Need = { name: "all of its rights", isMet: ({ role }) => role.rights?.length !== 0 };
+import { ANY_RIGHT, listForeignPolicies, listWriteNeeds, type Need } from "./needs";
 
 /**
  * Lists what a role has today, and may lack once some of the stack's policies are written, in any order.
@@ -46,76 +32,81 @@ export function listEndangered(
     );
     const changes = written.filter(({ arn }) => arn !== undefined && arns.includes(arn));
     if (changes.length === 0 && other === undefined) return [];
-    const describe = (documents: Documents, boundary?: typeof other): Rights =>
-        describeDeployedRights(children, role, [...stored, ...documents], boundary);
     const limit = written.filter(({ arn }) => arn === other?.boundary);
-    return listNeeds(children, role).filter((need) => {
+    const describe = (documents: Documents): Rights[] => [
+        describeDeployedRights(children, role, [...stored, ...documents]),
+        ...(other
+            ? [describeDeployedRights(children, role, [...stored, ...documents, ...limit], other)]
+            : []),
+    ];
+    const moments = [[], changes, ...changes.map((one) => [one])].flatMap(describe);
+    const today = describeDeployedRights(children, role, stored);
+    return [ANY_RIGHT, ...listWriteNeeds(children, role)].filter((need) => {
+        if (!need.isMet(today)) return false;
         const narrowed = changes.filter(({ document }) => !meets(document, need));
-        const moments = [[], changes, narrowed, ...changes.map((one) => [one])].flatMap((documents) => [
-            describe(documents),
-            ...(other ? [describe([...documents, ...limit], other)] : []),
-        ]);
-        return need.isMet(describe([])) && !moments.every(need.isMet);
+        return ![...moments, ...describe(narrowed)].every(need.isMet);
     });
 }
 
-/** Returns whether the policies leave the deployer's role without rights, or every role. */
-export function locksOut(children: readonly DeployedChild[], documents: Documents): boolean {
-    const isEmpty = (role: string): boolean =>
-        !ANY_RIGHT.isMet(describeDeployedRights(children, role, documents));
+/** Returns whether the policies leave every role without rights, or an earlier deployer without what it needs. */
+export function locksOut(children: readonly DeployedChild[], stored: Documents, written: Documents): boolean {
+    const describe = (role: string): Rights =>
+        describeDeployedRights(children, role, [...stored, ...written]);
+    const attempt = children.find(({ type }) => type === ATTEMPT_TYPE);
+    const { own, last } = parseAttempt(attempt?.outputs ?? {})?.deployers ?? {};
     const roles = filterRoles(children).map(({ suffix }) => suffix);
     return (
-        roles.every(isEmpty) || listDeployers(children).some((role) => roles.includes(role) && isEmpty(role))
+        roles.every((role) => !ANY_RIGHT.isMet(describe(role))) ||
+        roles
+            .filter((role) => [own?.identity, own?.former, last?.identity].includes(role))
+            .some((role) => {
+                const [today, after] = [describeDeployedRights(children, role, stored), describe(role)];
+                return !ANY_RIGHT.isMet(after) || endsWriting(listWriteNeeds(children, role), today, after);
+            })
     );
 }
 
 /**
  * Finds the roles that have something before and after the update, and may lack it in between. No table shows that
- * loss, and it stays if the update fails.
- * @param planned by role, its `PolicyInputs` as far as they are known
+ * loss, and it stays if the update fails. Also finds those that could not undo the update.
+ * @param planned `PlannedRights`, as far as they are known
  */
 export function findStrandedRoles(
     children: readonly DeployedChild[],
     stored: Documents,
-    planned: Readonly<Record<string, unknown>>,
+    planned: Readonly<Record<"roles" | "rewritten" | "isPending", unknown>>,
 ): Removal[] {
-    // A policy that a role gives up may be rewritten for another one.
-    const known = [
-        ...new Map(
-            Object.values(planned)
-                .flatMap(listDocuments)
-                .map((each) => [each.arn, each]),
-        ).values(),
-    ];
-    const written = known.filter(({ arn, document }) =>
-        stored.some((last) => last.arn === arn && digestValues(last.document) !== digestValues(document)),
-    );
-    return filterRoles(children).flatMap(({ suffix: role, outputs }) => {
-        const { boundary, documents } = toObject(planned[role]);
-        if (planned[role] === undefined || documents === UNKNOWN) return [];
+    const written = Object.entries(toObject(planned.rewritten)).map(([arn, document]) => ({ arn, document }));
+    return filterRoles(children).flatMap(({ suffix: role, outputs }): Removal[] => {
+        const policies = toObject(planned.roles)[role];
+        const { boundary, documents } = toObject(policies);
+        if (policies === undefined || documents === UNKNOWN) return [];
+        const writing = listWriteNeeds(children, role);
+        const [today, after] = [describeDeployedRights(children, role, stored), describeRights(policies)];
+        const from = `the role "${role}"`;
+        if (ANY_RIGHT.isMet(after) && endsWriting(writing, today, after)) {
+            const fix = "keep a statement that allows the role one of these actions on itself";
+            const items = listNames(writing.filter(({ isMet }) => isMet(today)));
+            return [{ kind: "deployer", from, deployer: role, items, fix }];
+        }
         const isReplaced = boundary !== undefined && boundary !== outputs.permissionsBoundary;
+        const other = isReplaced ? { boundary } : undefined;
         const all = [
             ...written,
-            ...(isReplaced ? [{ arn: boundary, document: toObject(documents).boundary }] : []),
+            ...(other ? [{ arn: boundary, document: toObject(documents).boundary }] : []),
         ];
+        const attached = filterOwn(children, role).map((child) => child.outputs.policyArn);
+        // What has left may be in a new policy that is only known by its ARN.
+        const mayHaveMoved = listForeignPolicies(after).some((arn) => !attached.includes(arn));
         const lacked = [
-            ...listEndangered(children, role, stored, all, isReplaced ? { boundary } : undefined),
-            ...listMovedInline(children, role, [...stored, ...written], planned[role]),
-        ].filter((need) => {
-            const after = describeRights(planned[role]);
-            const attached = filterOwn(children, role).map((child) => child.outputs.policyArn);
-            // What has left may be in a new policy that is only known by its ARN.
-            return (
-                need.isMet(after) ||
-                after.role.rights?.some((right) => "name" in right && !attached.includes(right.name))
-            );
-        });
-        return {
-            kind: "halfway",
-            from: `the role "${role}"`,
-            items: [...new Set(lacked.includes(ANY_RIGHT) ? [ANY_RIGHT] : lacked)].map(({ name }) => name),
-            fix: `add the new statements beside the old ones${outputs.permissionsBoundary ? ", also in today's boundary" : ""}, and deploy. Remove the old ones in a later deployment`,
-        };
+            // Once the policies may be written, a refusal would itself leave the role halfway.
+            ...(planned.isPending === true ? listEndangered(children, role, stored, all, other) : []),
+            ...listMovedInline(children, role, [...stored, ...written], policies, [ANY_RIGHT, ...writing]),
+        ].filter(({ isMet }) => isMet(today) && (isMet(after) || mayHaveMoved));
+        const fix = `add the new statements beside the old ones${outputs.permissionsBoundary ? ", also in today's boundary" : ""}, and deploy. Remove the old ones in a later deployment`;
+        if (lacked.includes(ANY_RIGHT)) return [{ kind: "halfway", from, items: [ANY_RIGHT.name], fix }];
+        const items = listNames(lacked).map((action) => `${action}, with which Pulumi finishes the update`);
+        return [{ kind: "halfway", from, deployer: role, items, fix }];
     });
 }
 
@@ -125,6 +116,7 @@ function listMovedInline(
     role: string,
     documents: Documents,
     planned: unknown,
+    needs: readonly Need[],
 ): readonly Need[] {
     const inline = toObject(toObject(planned).inline);
     if (Object.keys(inline).length < 2) return [];
@@ -134,7 +126,7 @@ function listMovedInline(
     });
     if (changed.length < 2) return [];
     const others = children.filter((child) => !changed.includes(child));
-    return listNeeds(children, role).filter((need) => {
+    return needs.filter((need) => {
         const waiting = changed.filter(({ outputs }) => !meets(outputs.policy, need));
         const old = Object.fromEntries(waiting.map(({ outputs }) => [String(outputs.name), outputs.policy]));
         return (
@@ -145,42 +137,16 @@ function listMovedInline(
     });
 }
 
-/** @param policies as for `describeRights` */
-function listDocuments(policies: unknown): Documents {
-    const { managed, boundary, documents } = toObject(policies);
-    const { managed: byLabel, boundary: limit, others } = toObject(documents);
-    return [
-        ...Object.entries(toObject(others)).map(([arn, document]) => ({ arn, document })),
-        ...Object.entries(toObject(byLabel)).map(([label, document]) => ({
-            arn: toObject(managed)[label],
-            document,
-        })),
-        { arn: boundary, document: limit },
-    ].filter(({ document }) => document !== undefined);
+/** Returns whether a role could write its own policies, and can no longer. */
+function endsWriting(needs: readonly Need[], today: Rights, after: Rights): boolean {
+    const mayWrite = (rights: Rights): boolean => needs.some(({ isMet }) => isMet(rights));
+    return mayWrite(today) && !mayWrite(after) && listForeignPolicies(after).length === 0;
 }
 
 function meets(document: unknown, need: Need): boolean {
     return need.isMet(describeRights({ inline: { document } }));
 }
 
-function listNeeds(children: readonly DeployedChild[], role: string): readonly Need[] {
-    if (!listDeployers(children).includes(role)) return [ANY_RIGHT];
-    const arn = filterRoles(children).find(({ suffix }) => suffix === role)?.outputs.arn;
-    const allows = (right: Right, action: string): boolean => {
-        if ("name" in right) return right.unknown !== undefined || IAM_FULL_ACCESS.test(right.name);
-        const isOnRole = typeof arn === "string" && ROLE_ACTIONS.includes(action);
-        return allowsAction(right, action) && (!isOnRole || matchesAny(right.resources, arn));
-    };
-    const writing = WRITING_ACTIONS.map((action): Need => ({
-        name: `${action}, with which Pulumi finishes the update`,
-        isMet: ({ role: { rights = [] }, hasAllRights }) =>
-            hasAllRights === true || rights.some((right) => allows(right, action)),
-    }));
-    return [ANY_RIGHT, ...writing];
-}
-
-function listDeployers(children: readonly DeployedChild[]): readonly string[] {
-    const attempt = children.find(({ type }) => type === ATTEMPT_TYPE);
-    const { own, last } = parseAttempt(attempt?.outputs ?? {})?.deployers ?? {};
-    return [...new Set([own?.identity, own?.former, last?.identity])].filter((role) => role !== undefined);
+function listNames(needs: readonly Need[]): string[] {
+    return [...new Set(needs.map(({ name }) => name))];
 }

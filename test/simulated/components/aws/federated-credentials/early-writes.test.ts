@@ -171,6 +171,98 @@ test("a policy that the component waits for is judged by the state alone", async
 
 describe("the deployer's right to write policies", () => {
     const [BOTH, IAM] = [toDocument("Allow", "s3:*", "iam:*"), toDocument("Allow", "iam:*")];
+    const withParts = (parts: object, ...more: object[]): string =>
+        JSON.stringify({
+            Version: "2012-10-17",
+            Statement: [{ Effect: "Allow", Resource: "*", ...parts }, ...more],
+        });
+    const Condition = { StringEquals: { "aws:ResourceTag/team": "a" } };
+    const IF_TAGGED = withParts({ Action: "iam:*", Condition });
+    const DENIAL = { Effect: "Deny", Action: "iam:*", Resource: "*" };
+    const ENDS = /could no longer write its own policies.*From the role "deploy": - iam:PutRolePolicy/;
+    const preview = async (stack: TestStack, program: () => unknown): Promise<string> =>
+        (await stack.preview(program, { mocks: { call } }).then(() => "", String)).replaceAll(/\s+/g, " ");
+    const having =
+        (role: FederatedRoleArgs, more = {}) =>
+        () => {
+            federate(role, more);
+        };
+    const fromAws = (name: string) => having({ managedPolicies: { own: `arn:aws:iam::aws:policy/${name}` } });
+    const bounded = (limit: string) => () => {
+        federate(
+            { inlinePolicies: { own: BOTH } },
+            { permissionsBoundary: createPolicy("limit", limit).arn },
+        );
+    };
+
+    test.each([
+        ["leaves a policy of the stack", attaching(BOTH), attaching(FILES)],
+        ["leaves an inline policy", inlining(BOTH, QUEUES), inlining(FILES, QUEUES)],
+        ["goes with AdministratorAccess", fromAws("AdministratorAccess"), fromAws("PowerUserAccess")],
+        ["is denied", attaching(BOTH), attaching(withParts({ Action: "*" }, DENIAL))],
+        ["is left out by NotAction", attaching(BOTH), attaching(withParts({ NotAction: "IAM:*" }))],
+        [
+            "is left out by NotResource",
+            attaching(BOTH),
+            attaching(withParts({ Action: "*", Resource: undefined, NotResource: "arn:aws:iam::*" })),
+        ],
+        [
+            "is only about others",
+            attaching(BOTH),
+            attaching(withParts({ Action: "iam:*", Resource: "arn:aws:iam::*:*/app-*" })),
+        ],
+        ["leaves the boundary", bounded(BOTH), bounded(FILES)],
+    ])("does not end for good: it %s", async (_case, before, after) => {
+        const stack = await deployAsRole(before);
+        expect(await preview(stack, after)).toMatch(ENDS);
+        expect(await update(stack, after)).toEqual({ refusal: expect.stringMatching(ENDS), written: [] });
+        await expect((await deploy(before)).update(after)).resolves.toBeUndefined();
+    });
+
+    test("ends for good with the preview's value of `allowLockout`", async () => {
+        const stack = await deployAsRole(attaching(BOTH));
+        const allowLockout = /from-\w+/.exec(await preview(stack, attaching(FILES)))?.[0];
+        expect(await update(stack, attaching(FILES, { allowLockout }))).toEqual({
+            refusal: "",
+            written: ["own"],
+        });
+    });
+
+    test.each([
+        ["policies of the stack", split],
+        ["inline policies", inlining],
+    ])("is guarded in %s when the role deploys for the first time", async (_kind, declare) => {
+        const stack = await deploy(declare(BOTH, QUEUES));
+        const moved = declare(toDocument("Allow", "s3:*", "sqs:*"), IAM);
+        expect(await preview(stack, moved)).toMatch(HALFWAY);
+        expect(await update(stack, moved)).toEqual({ refusal: expect.stringMatching(HALFWAY), written: [] });
+    });
+
+    test("does not depend on a condition while it moves", async () => {
+        const declare = (own: string) => () => {
+            federate({
+                managedPolicies: { own: createPolicy("own", own).arn },
+                inlinePolicies: own === BOTH ? {} : { iam: IAM },
+            });
+        };
+        expect(await preview(await deployAsRole(declare(BOTH)), declare(IF_TAGGED))).toMatch(HALFWAY);
+    });
+
+    test("is not refused halfway after the policy is written, which would leave it there", async () => {
+        const declare =
+            (own: string, inlinePolicies = {}) =>
+            () => {
+                const policy = createPolicy("own", own);
+                federate({ managedPolicies: { own: policy.arn }, inlinePolicies }, {}, { dependsOn: policy });
+            };
+        const stack = await deployAsRole(declare(BOTH));
+        expect((await update(stack, declare(FILES))).refusal).toContain("Take the policy out");
+        const { refusal, written } = await update(
+            stack,
+            declare(toDocument("Allow", "iam:Put*"), { iam: IAM }),
+        );
+        expect([refusal, written]).toEqual(["", ["own", "ci-deploy-iam-policy"]]);
+    }, 60_000);
 
     test.each([
         ["policies of the stack", split],
@@ -215,7 +307,9 @@ describe("the deployer's right to write policies", () => {
 
     test.each([
         ["stays while other rights move", split(IAM, FILES)],
-        ["ends for good", attaching(FILES)],
+        ["gets a condition", attaching(IF_TAGGED)],
+        ["is denied under a condition", attaching(withParts({ Action: "*" }, { ...DENIAL, Condition }))],
+        ["keeps one of its ways", attaching(toDocument("Allow", "iam:CreatePolicyVersion"))],
         [
             "moves out of a policy that is deleted last",
             () => {
@@ -253,7 +347,10 @@ describe("the deployer's right to write policies", () => {
         ["app-*", expect.stringMatching(HALFWAY)],
         ["de*", ""],
     ])("only stays if it is about the role itself: %s", async (pattern, refusal) => {
-        const narrow = IAM.replace('"Resource":"*"', `"Resource":"arn:aws:iam::*:role/${pattern}"`);
+        const narrow = withParts({
+            Action: "iam:*",
+            Resource: [`arn:aws:iam::*:role/${pattern}`, "arn:aws:iam::*:policy/*"],
+        });
         expect((await update(await deployAsRole(attaching(BOTH)), split(narrow, IAM))).refusal).toEqual(
             refusal,
         );
@@ -346,10 +443,24 @@ describe("a role that has rights before and after the update", () => {
             createPolicy("own", ONLY_DENIAL);
             federate({ managedPolicies: { next: createPolicy("next", sleep(100, FILES)).arn } });
         };
+        await expect(stack.preview(next)).rejects.toThrow(HALFWAY);
         expect(await update(stack, next)).toEqual({
             refusal: expect.stringMatching(HALFWAY),
             written: ["next"],
         });
+    });
+
+    test.each([
+        [ONLY_DENIAL, expect.stringMatching(HALFWAY)],
+        [QUEUES, ""],
+        [undefined, ""],
+    ])("is previewed with a detached policy that the program declares later: %s", async (own, refusal) => {
+        const stack = await deploy(attaching(FILES));
+        const next = async () => {
+            federate({ inlinePolicies: { files: FILES } });
+            if (own !== undefined) createPolicy("own", await sleep(100, own));
+        };
+        expect(await stack.preview(next).then(() => "", String)).toEqual(refusal);
     });
 
     test.each([
