@@ -65,14 +65,8 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
                 return { replaces: [], ...changes, changed: [...(changes?.changed ?? []), "accountId"] };
             }
             if (findDrift === undefined) return NOTHING_CHANGED;
-            const compare = (driftContext: ApiContext) =>
-                findDrift(id, state, inputs, withAccountCheck(driftContext, state));
-            // An object that was imported, or is older than the rules, may name no certificate of its own.
             const checkDrift = (driftContext: ApiContext) =>
-                compare(driftContext).catch(async (error: unknown) => {
-                    if (state.plan !== undefined || !isRefusedByRules(error)) throw error;
-                    return compare(await withStackCertificates(driftContext));
-                });
+                runInAccount(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
             return context.declared.isDeployment
                 ? checkDrift(context)
                 : ((await runIfOnline(context, checkDrift)) ?? NOTHING_CHANGED);
@@ -97,10 +91,9 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             // Without `isImported`, the rest is the resource type's own state.
             const state = rest as State & AccountBinding;
             if (isImported) await assertNotHeld(() => id, context);
-            const readContext = isImported
-                ? withAccountCheck(await withStackCertificates(context))
-                : withAccountCheck(context, state);
-            const live = await innerType.read(id, state, readContext);
+            const live = isImported
+                ? await innerType.read(id, state, withAccountCheck(await withStackCertificates(context)))
+                : await runInAccount(context, state, (bound) => innerType.read(id, state, bound));
             return (
                 live && {
                     id: live.id,
@@ -110,9 +103,9 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         },
 
         async update(id, state, inputs, context) {
-            const nextState = await innerType
-                .update(id, state, inputs, withAccountCheck(context, state))
-                .catch(rethrowWithAccountId(state, context));
+            const nextState = await runInAccount(context, state, (bound) =>
+                innerType.update(id, state, inputs, bound),
+            ).catch(rethrowWithAccountId(state, context));
             return withAccountId(nextState, state, context);
         },
 
@@ -122,9 +115,26 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             // When the user moves the stack to another account, leave the objects in the former account untouched.
             if (isAdoptingAccount(accountId, context) && isOtherAccount) return;
             const prepared = await prepareDeletion({ token: innerType.token, id, state }, context);
-            if (prepared !== undefined) await innerType.delete(id, state, withAccountCheck(prepared, state));
+            if (prepared !== undefined)
+                await runInAccount(prepared, state, (bound) => innerType.delete(id, state, bound));
         },
     };
+}
+
+/** An object that was imported, or is older than the rules, may name no certificate. The stack's then get it in. */
+async function runInAccount<Result>(
+    context: ApiContext,
+    state: CertificateInputs,
+    work: (context: ApiContext) => Promise<Result>,
+): Promise<Result> {
+    try {
+        return await work(withAccountCheck(context, state));
+    } catch (error) {
+        if (state.plan !== undefined || !isRefusedByRules(error)) throw error;
+        const admitted = await withStackCertificates(context);
+        if (listPlanCertificates(context).length === 0) throw error;
+        return work(withAccountCheck(admitted, state));
+    }
 }
 
 /** Returns a context whose client verifies the account before its first call. Omit `state` for a new resource. */

@@ -67,18 +67,28 @@ describe.each([
     });
 });
 
-it("compares a rule that names no certificate with the closed account, by the stack's certificate", async () => {
+it("compares, reads, changes and deletes a rule that names no certificate in the closed account, by the stack's certificate", async () => {
     await (deployed ??= stack.up(program));
-    const process = stack.startProvider();
-    process.declared.hasProgram = true;
-    process.declared.markDeployment();
     const plan = revealSecrets(stack.find("account-plan").outputs);
-    process.declared.add("outscale:ApiAccessPlan", { inputs: plan, last: plan });
     const rule = stack.find("account-rule-certificate-1");
-    const provider = process.getProvider(rule);
-    const [state, inputs] = [revealSecrets(rule.outputs), { ...rule.checkedInputs }];
-    await provider.diff(rule.id, state, inputs);
+    const [earlier, provider] = [stack.startProvider(), stack.startProvider()].map((process) => {
+        process.declared.hasProgram = true;
+        process.declared.markDeployment();
+        process.declared.add("outscale:ApiAccessPlan", { inputs: plan, last: plan });
+        return process.getProvider(rule);
+    });
+    const own = { ...rule.checkedInputs, ipRanges: ["203.0.113.0/24"], description: "alone" };
+    const { id, outs } = await earlier.create(own);
     const alone = { plan: undefined, clientCertificates: [] };
-    const found = await provider.diff(rule.id, { ...state, ...alone }, { ...inputs, ...alone });
-    expect(found.changes).toBe(false);
+    const [state, inputs] = [
+        { ...revealSecrets(outs), ...alone },
+        { ...own, ...alone },
+    ];
+    const listDescriptions = () => stack.account.snapshot().rules.map(({ Description }) => Description);
+    expect((await provider.diff(id, state, inputs)).changes).toBe(false);
+    expect((await provider.read(id, state)).id).toBe(id);
+    await provider.update(id, state, { ...inputs, description: "changed" });
+    expect(listDescriptions()).toContain("changed");
+    await provider.delete(id, { ...state, description: "changed" });
+    expect(listDescriptions()).not.toContain("changed");
 });
