@@ -12,7 +12,7 @@ import java.util.concurrent.ForkJoinPool;
 public class App {
     public static void main(String[] args) {
         // On Java 25 with one or two cores, Pulumi's SDK 1.36.1 otherwise never ends (pulumi/pulumi-java#2270).
-        ForkJoinPool.commonPool().setParallelism(4);
+        ForkJoinPool.commonPool().setParallelism(Math.max(4, ForkJoinPool.getCommonPoolParallelism()));
         Pulumi.run(context -> {
             var defaults = AccountMfaClientArgs.builder().build();
             var account = new AccountMfa("account", AccountMfaArgs.builder()
