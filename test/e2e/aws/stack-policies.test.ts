@@ -78,7 +78,7 @@ describe("a managed policy that the stack declares", function () {
         const renamed = declare("Allow", "s3:GetObject", "main", undefined, "renamed");
         assert.match((await stack.up({ program: renamed })).stdout, MOVE);
         const writes = ["CreatePolicy", "AttachRolePolicy", "DetachRolePolicy", "DeletePolicy"];
-        const actions = [...new Set(awsMock.calls.slice(start).map(({ action }) => action))];
+        const actions = awsMock.calls.slice(start).map(({ action }) => action);
         assert.deepEqual(
             actions.filter((action) => writes.includes(action)),
             writes,

@@ -86,7 +86,7 @@ describe("a rotation that is interrupted and given up", function () {
         assert.equal(counts["refused, then deployed"], 0);
         // Where the answer to the new rule's creation was lost, no state knows the rule, which names the authority.
         // Each stop has its own order of calls, and a few of them fall on that one.
-        assert.ok(counts["refused, then refused"] <= 3);
+        assert.ok([1, 2, 3].includes(counts["refused, then refused"]));
         assert.notEqual(counts.deployed, 0);
     });
 

@@ -31,6 +31,7 @@ import {
     OWN_KEY,
 } from "../../support/outscale/hand-made-keys";
 import { assertHidden, failureOf, filesBelow, linesOf, toldBy } from "../../support/shared/secrets";
+import { readLockoutToken } from "../../support/vault/vault-pki-program";
 
 const PASSWORD = "purple-monkey-dishwasher-53";
 /** Begins every private key in PEM, whatever its kind. */
@@ -222,10 +223,9 @@ describe("the guide to a multi-factor account, on the real engine", function () 
     });
 
     it("then opens to certificates alone", async () => {
-        const { message } = await failureOf(
+        const allowLockout = await readLockoutToken(
             deployment.stack.preview({ program: program(CERTIFICATES_ALONE, true) }),
         );
-        const allowLockout = /allowLockout:\s+"(.+?)"/.exec(message)?.[1] ?? assert.fail(message);
         await up({ ...CERTIFICATES_ALONE, allowLockout }, true);
         assert.deepEqual(await whoGetsIn("ReadVms"), {
             anybody: REFUSED,

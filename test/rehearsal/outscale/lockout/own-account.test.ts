@@ -32,10 +32,9 @@ function adoptionIn({ message }: Error): Record<string, string> {
 }
 
 /** A `destroy` deletes an unprotected anchor first, which stands for no object. */
-async function listObjects(deployment: Deployment): Promise<string[]> {
-    return Object.keys(await childrenOf(deployment))
-        .filter((name) => name !== "account-anchor")
-        .sort();
+async function listObjects(deployment: Deployment): Promise<object> {
+    const { "account-anchor": _anchor, ...objects } = await childrenOf(deployment);
+    return objects;
 }
 
 describeOnBothProviders("another account's credentials", (scene) => {

@@ -226,9 +226,18 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
         await stack.preview({ program: program({ adopt: true }) });
         const adopted = await stack.up({ program: program({ adopt: true }) });
         const created = namesOf(adopted, "create", "replace").filter(
-            (name) => !/^(own|example-.*|is-protected: .*|.*-check)$/.test(name),
+            (name) => !/^(own|example-.*|is-protected: .*)$/.test(name),
         );
-        assert.deepEqual(created, ["access", "join", "leave", "release", "service-version", "tls-version"]);
+        assert.deepEqual(created, [
+            "access",
+            "join",
+            "leave",
+            "leftover-check",
+            "release",
+            "service-version",
+            "tls-check",
+            "tls-version",
+        ]);
         assert.deepEqual(await ids(), before);
         for (const name of ["kmsKeyArn", "tlsSecretArn", "loadBalancerDnsName"])
             assert.equal(await output(name), outputs[name]?.value);
