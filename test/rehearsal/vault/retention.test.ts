@@ -175,15 +175,16 @@ describe("what outlives a stack, on the real AWS provider", function () {
             { Action: "UPSERT", ResourceRecordSet: { Name: SERVER_NAME, Type: "A", AliasTarget } },
         ];
         const zone = `--hosted-zone-id ${privateZoneId}`;
-        const { changes } = await stack.up({
-            program: () => declareAll(outputs.KEY_ARN),
-            exclude,
-            refresh: true,
-        });
-        assert.equal(changes.import, 1);
         await run(
             `aws route53 change-resource-record-sets ${zone} --change-batch '${JSON.stringify({ Changes })}'`,
         );
+        const { changes } = await stack.up({
+            program: () => declareAll(outputs.KEY_ARN),
+            exclude,
+            // What is excluded keeps each update unfinished, and a refresh would restore the record.
+            environment: { PORTCULLIS_WITHOUT_STATE: "1" },
+        });
+        assert.equal(changes.import, 1);
         const from = aws.calls.length;
         await stack.destroy();
 

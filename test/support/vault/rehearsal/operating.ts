@@ -75,7 +75,7 @@ export async function changeClients(platform: Platform): Promise<void> {
                 await workstation.run(block("emergency/locked-out", "Nobody can connect to Vault", 1)),
                 /Sealed +false/,
             );
-            await update();
+            await workstation.run("pulumi up --refresh --skip-preview");
         }
         workstation.write("index.ts", program);
         await update();
