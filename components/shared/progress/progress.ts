@@ -119,7 +119,7 @@ export class Progress {
                 new Set(children.filter(({ urn }) => !reads.includes(urn)).map(identifyChild)),
             );
         // Releases up to 0.6.0 stored no entries.
-        const isOutdated = entries.length === 0 && children.some(({ type }) => trustsState(type));
+        const isOutdated = entries.length === 0 && (await this.filterWatched(children)).length > 0;
         const isUnfinished = findUnfinished().length > 0;
         this.isStale = isUnfinished && mayGoWithoutState();
         if ((!isUnfinished && !isOutdated) || mayGoWithoutState()) return;
@@ -225,11 +225,16 @@ export class Progress {
         const custom = this.declared.filter((child) => pulumi.CustomResource.isInstance(child));
         const ids = await Promise.all(custom.map(({ id }) => valueIfKnown(id)));
         if (ids.every(Boolean)) this.anchor.expected = this.anchor.declared;
-        const deletions = deployed
-            .filter(({ urn, type }) => trustsState(type) && countComponents(urn) <= depth)
+        const deletions = (await this.filterWatched(deployed))
             .map(identifyChild)
             .filter((id) => !this.declaredIds.has(id));
         await endPair(pair, deletions);
+    }
+
+    /** Leaves out the children of nested components, which have their own entries. */
+    private async filterWatched(children: readonly DeployedChild[]): Promise<readonly DeployedChild[]> {
+        const depth = countComponents(await resolveUrn(this.context.parent.urn));
+        return children.filter(({ urn, type }) => trustsState(type) && countComponents(urn) <= depth);
     }
 }
 

@@ -184,6 +184,15 @@ describe("after an update that did not finish, the next", () => {
         ["with its own refresh", REFRESHED],
         ["on a state of 0.6.0 without a sign of one", {}],
         [
+            "if only a nested component, which has its own entries, did not finish",
+            {
+                children: [READ, toChild(ATTEMPT_TYPE, "attempt", { number: 1 })].map((child) => ({
+                    ...child,
+                    urn: child.urn.replace(OWNER, `${OWNER}$${OWNER}`),
+                })),
+            },
+        ],
+        [
             "if it writes a pending policy again",
             { ...REFRESHED, pending: [toPending(POLICY, { role: "ops", name: "read" })] },
         ],
