@@ -16,7 +16,7 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
 
 type Provider = pulumi.ProviderResource | undefined;
 
-const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\//;
+const ROLE_SESSION = /^arn:[\w-]+:sts::\d+:assumed-role\/([^/]+)\/(.+)/;
 const PROVIDER_TYPE = "pulumi:providers:aws";
 const DEFAULT_PROVIDER = /^default(_\d|$)/;
 
@@ -99,14 +99,14 @@ export function createRoleLookup(
         async findCurrent(change, startChange) {
             const { given, isInUse, isOnlyProvider } = await surveyProviders();
             const askRole = async (provider: Provider): Promise<Answer> => {
-                const current = ROLE_SESSION.exec((await askCaller(provider)).arn)?.[1];
+                const [, current, sessionName] = ROLE_SESSION.exec((await askCaller(provider)).arn) ?? [];
                 const lost = compareGates(change.deployed, change.planned, change.now)
                     .filter(losesEverybody)
                     .flatMap((gate) => gate.lost);
-                if (current === undefined || lost.length === 0) return { current };
+                if (current === undefined || lost.length === 0) return { current, sessionName };
                 // Users' unit tests have no account.
                 const trust = hasTestingMocks() ? "" : await readTrust(current, provider).catch(() => "");
-                return { current, isUnanswered: lost.some((entry) => mayLeadTo(entry, trust)) };
+                return { current, sessionName, isUnanswered: lost.some((entry) => mayLeadTo(entry, trust)) };
             };
             const isChildChanging = changesIdentityProvider(change.deployed, change.planned);
             const passesForAnyRole = passesUnconfirmed({ ...change, deployer: { ...ROLE, isUnknown: true } });

@@ -9,7 +9,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { warn } from "../warn";
 import type { Baseline } from "./attempt";
 
-export type Answer = Pick<Deployer, "current" | "isUnknown" | "isUnanswered">;
+export type Answer = Pick<Deployer, "current" | "sessionName" | "isUnknown" | "isUnanswered">;
 
 export interface DeployerLookup extends Omit<Deployer, keyof Answer> {
     /**

@@ -1,8 +1,9 @@
 /** Protects the way by which Pulumi itself gets in at a gate, without an item in `protect` (docs/adr/0074). */
 import { z } from "zod";
 import { listReduced, type GateChange } from "./compare";
-import { isHidden, type Entry, type Gate } from "./gate";
+import { isHidden, listValues, type Entry, type Gate } from "./gate";
 import { listLostRights } from "./entry-rights";
+import { matchesAny } from "./patterns";
 
 /** Tells which of a gate's identities deploys. */
 export interface Deployer {
@@ -10,6 +11,8 @@ export interface Deployer {
     readonly identify: (entry: Entry) => string | undefined;
     /** The identity of this run. Undefined if it is none of the gate's, or not known. */
     readonly current: string | undefined;
+    /** The name of this run's session, which an entry may restrict. */
+    readonly sessionName?: string | undefined;
     /** Whether any of the gate's identities may be this run's, which protects them all. Default: false. */
     readonly isUnknown?: boolean;
     /** Whether `source` has failed, was not asked, or leaves a doubt. The only subject then cannot move. Default: false. */
@@ -39,17 +42,6 @@ export interface AffectedDeployer {
     readonly isLockedOut: boolean;
 }
 
-/** Returns whether an identity runs this update, or has run a recent one. */
-export function mayDeploy(
-    identity: string,
-    deployer: Deployer | undefined,
-    last: LastDeployer | undefined,
-): boolean {
-    return (
-        deployer?.isUnknown === true || [deployer?.current, last?.identity, last?.former].includes(identity)
-    );
-}
-
 export function findAffectedDeployers(
     change: GateChange,
     deployer: Deployer,
@@ -57,16 +49,29 @@ export function findAffectedDeployers(
 ): readonly AffectedDeployer[] {
     const { identify, current, source, fix, isUnknown = false } = deployer;
     const affected = new Set([...change.lost, ...listReduced(change)].map(identify));
-    return [...affected].flatMap((identity) => {
-        if (identity === undefined || !mayDeploy(identity, deployer, last)) return [];
-        const ways = change.before.filter((entry) => identify(entry) === identity);
+    const known = [current, last?.identity, last?.former];
+    return [...new Set(isUnknown ? affected : known)].flatMap((identity) => {
+        const ways = change.before.filter((entry) => identity !== undefined && identify(entry) === identity);
         const [way] = ways;
-        if (way === undefined) return [];
+        if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
         const name = isHidden(way) ? "[secret]" : getName(way);
         if (isUnknown)
             return { name, reason: "Pulumi may be using this access", fix: undefined, isLockedOut };
         const isCurrent = identity === current;
+        const admitsSession = (entry: Entry): boolean =>
+            identify(entry) === identity && admitsSessionName(entry, deployer.sessionName);
+        const losesSession =
+            isCurrent && !isLockedOut && ways.some(admitsSession) && !change.after.some(admitsSession);
+        if (losesSession) {
+            const reason = `Pulumi itself uses this access with the session name "${deployer.sessionName ?? ""}", as ${source} shows`;
+            return {
+                name,
+                reason,
+                fix: "keep that session name beside the new ones, until Pulumi has run with one of those",
+                isLockedOut: true,
+            };
+        }
         if (!isCurrent && isLockedOut && isHandedOver(way, change, deployer, last)) return [];
         const update = identity === last?.identity ? "the last update" : "a recent update";
         return {
@@ -78,6 +83,17 @@ export function findAffectedDeployers(
             isLockedOut,
         };
     });
+}
+
+/** What a policy variable stands for is not known. */
+function admitsSessionName({ conditions }: Entry, name: string | undefined): boolean {
+    const patterns = listValues(conditions.sessionName);
+    return (
+        name === undefined ||
+        patterns.length === 0 ||
+        patterns.join().includes("${") ||
+        matchesAny(patterns, name)
+    );
 }
 
 function getName({ who, groups }: Entry): string {

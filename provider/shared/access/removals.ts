@@ -42,7 +42,7 @@ const PROBLEMS = {
     halfway:
         "This change could lock out a role halfway, and for good if the update fails there, because Pulumi writes its policies one by one",
     deployer:
-        "This change would lock out whoever deploys as this role, which could no longer write its own policies, even to undo the change",
+        "This change could lock out whoever deploys as this role, which might no longer write its own policies or boundary, even to undo the change",
     subject: "This change has a subject that probably no token has",
     protection: "This change would end a protection, because the program no longer declares it",
 };

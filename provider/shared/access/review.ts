@@ -12,7 +12,7 @@ import {
     type GateChange,
     type ListPeople,
 } from "./compare";
-import { findAffectedDeployers, mayDeploy, type Deployer, type LastDeployer } from "./deployer";
+import { findAffectedDeployers, type Deployer, type LastDeployer } from "./deployer";
 import { type Entry, listValidEntries, isFullyKnown, type Gate } from "./gate";
 import { formatVictims, lockoutError, undecidedError, type Lockout } from "./lockout-error";
 import { keepsWholeWay, type GateEntries, checkProtection, type Protection } from "./protect";
@@ -90,9 +90,7 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
         ...changes.flatMap((gateChange) => listMistakenSubjects(gateChange, secretRevision)),
         ...(change.removals ?? []),
     ].filter(
-        ({ items, deployer }) =>
-            items.length > 0 &&
-            (deployer === undefined || mayDeploy(deployer, change.deployer, change.lastDeployer)),
+        ({ items, deployer }) => items.length > 0 && (deployer === undefined || mayDeploy(deployer, change)),
     );
     const confirmed = removals.filter((removal) => confirmsLosses(allowLockout, removal, secretRevision));
     const unconfirmed = removals.filter((removal) => !confirmed.includes(removal));
@@ -125,6 +123,10 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
     );
     const refusal = lockoutError({ lockouts, unmatched, removals: unconfirmed, changes, token, outcome });
     return { ...review, refusal };
+}
+
+function mayDeploy(identity: string, { deployer, lastDeployer }: ReviewRequest): boolean {
+    return deployer?.isUnknown === true || [deployer?.current, lastDeployer?.identity].includes(identity);
 }
 
 /** A value that is unknown in an update stays so, and then must not decide whether somebody is locked out. */

@@ -212,7 +212,9 @@ describe("a CloudHSM cluster on the real engine", function () {
         // No change of the cluster looks as if its HSMs had to be made anew.
         args = { ...args, tags: { team: "keys" } };
         const { resources } = await stack.preview();
-        const changed = resources.filter(({ operation }) => operation !== "same").map(({ type }) => type);
+        const changed = resources
+            .filter(({ operation }) => !["same", "read"].includes(operation))
+            .map(({ type }) => type);
         assert.deepEqual([...new Set(changed)].sort(), [
             "aws:cloudhsmv2/cluster:Cluster",
             "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule",

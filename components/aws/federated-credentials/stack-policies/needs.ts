@@ -6,12 +6,12 @@ import {
     readProviso,
     type Right,
 } from "../../../../provider/shared/access/rights";
-import { findBoundary } from "../../../../provider/shared/access/statements/difference";
+import { AWS_POLICY } from "../../../../provider/shared/iam/arn";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { mayBeStackPolicy } from "../../../shared/state/stack-policies";
 import { filterOwn, ROLE_TYPE, type Rights } from "../rights";
 
-const FULL_ACCESS = /^arn:[\w-]+:iam::aws:policy\/(IAMFull|Administrator)Access$/;
+const FULL_ACCESS = /:iam::aws:policy\/(IAMFull|Administrator)Access$/;
 
 export interface Need {
     readonly name: string;
@@ -20,29 +20,69 @@ export interface Need {
 
 export const ANY_RIGHT: Need = { name: "all of its rights", isMet: ({ role }) => role.rights?.length !== 0 };
 
-/**
- * Lists the ways in which a role may give itself the rest of a change. Nothing evaluates a condition, so each way is
- * listed twice: as if all conditions were in the role's favour, and as if none were.
- */
+/** Lists the ways in which a role may give itself the rest of a change. */
 export function listWriteNeeds(children: readonly DeployedChild[], role: string): readonly Need[] {
-    const own = filterOwn(children, role);
-    const roleArn = String(own.find(({ type }) => type === ROLE_TYPE)?.outputs.arn);
-    const policyArns = own.map(({ outputs }) => outputs.policyArn).filter(mayBeStackPolicy);
-    return Object.entries({
-        "iam:PutRolePolicy": [roleArn],
-        "iam:AttachRolePolicy": [roleArn],
-        "iam:CreatePolicyVersion": policyArns.map(String),
-    }).flatMap(([action, arns]) =>
-        [true, false].map((isFavoured) => ({
-            name: action,
-            isMet: (rights: Rights) => arns.some((arn) => allows(rights, action, arn, isFavoured)),
-        })),
-    );
+    return [true, false].flatMap((isFavoured) => listWays(children, role, isFavoured).policies);
+}
+
+/** Lists the ways that a role has today to write its policies, or else to lift its boundary, if it keeps none. */
+export function listEndedWays(
+    children: readonly DeployedChild[],
+    role: string,
+    today: Rights,
+    after: Rights,
+): readonly Need[] {
+    if (listForeignPolicies(after).length > 0) return [];
+    for (const isFavoured of [true, false]) {
+        const { policies, boundary } = listWays(children, role, isFavoured);
+        const lifts = (rights: Rights): boolean =>
+            (rights.role.limits ?? []).every(isStatement) || boundary.some(({ isMet }) => isMet(rights));
+        const listKept = (rights: Rights): readonly Need[] => {
+            const limits = rights.role.limits?.filter((limit) => isStatement(limit) || !lifts(rights));
+            return policies.filter(({ isMet }) => isMet({ role: { ...rights.role, limits } }));
+        };
+        const before = listKept(today);
+        if (before.length > 0 && lifts(today) && !lifts(after)) return boundary;
+        if (before.length > 0 && listKept(after).length === 0) return before;
+    }
+    return [];
 }
 
 /** Lists the policies whose statements are not read, other than AWS's own. */
 export function listForeignPolicies({ role: { rights = [] } }: Rights): readonly string[] {
     return rights.flatMap((right) => ("name" in right ? right.name : [])).filter(mayBeStackPolicy);
+}
+
+/** @param isFavoured whether each condition counts in the role's favour, or against it. Nothing evaluates one. */
+function listWays(
+    children: readonly DeployedChild[],
+    role: string,
+    isFavoured: boolean,
+): Readonly<Record<"policies" | "boundary", readonly Need[]>> {
+    const own = filterOwn(children, role);
+    const { arn, permissionsBoundary } = own.find(({ type }) => type === ROLE_TYPE)?.outputs ?? {};
+    const toNeed = (action: string, target = String(arn), arns: readonly unknown[] = [arn]): Need => ({
+        name: `${action} on ${target}`,
+        isMet: (rights) => arns.some((each) => allows(rights, action, String(each), isFavoured)),
+    });
+    const toVersion = (target: string, arns: readonly unknown[]): Need =>
+        toNeed("iam:CreatePolicyVersion", target, arns.filter(mayBeStackPolicy));
+    const anyPolicy = String(arn).replace(/:role\/.*/, ":policy/*");
+    return {
+        policies: [
+            toNeed("iam:PutRolePolicy"),
+            toNeed("iam:AttachRolePolicy"),
+            toVersion(
+                "one of its managed policies",
+                own.map(({ outputs }) => outputs.policyArn),
+            ),
+        ],
+        boundary: [
+            toNeed("iam:PutRolePermissionsBoundary"),
+            toNeed("iam:DeleteRolePermissionsBoundary"),
+            toVersion("its boundary", [permissionsBoundary || anyPolicy]),
+        ],
+    };
 }
 
 function allows(
@@ -64,9 +104,9 @@ function allows(
         "name" in right
             ? right.unknown !== undefined || FULL_ACCESS.test(right.name)
             : covers(right, isFavoured);
-    return (
-        rights.some(grants) &&
-        findBoundary(limits)?.some(grants) !== false &&
-        !limits.some((limit) => covers(limit, !isFavoured))
-    );
+    const passes = (limit: Right): boolean =>
+        "name" in limit
+            ? (limit.allows?.some(grants) ?? (!AWS_POLICY.test(limit.name) || grants(limit)))
+            : !covers(limit, !isFavoured);
+    return rights.some(grants) && limits.every(passes);
 }

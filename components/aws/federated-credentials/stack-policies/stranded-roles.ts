@@ -14,7 +14,10 @@ import {
     type Documents,
     type Rights,
 } from "../rights";
-import { ANY_RIGHT, listForeignPolicies, listWriteNeeds, type Need } from "./needs";
+import { ANY_RIGHT, listEndedWays, listForeignPolicies, listWriteNeeds, type Need } from "./needs";
+
+const KEEP_WAY =
+    "let the role's policies and boundary allow one of these without a condition, and let no denial cover it. If another role takes over, first deploy once as that one";
 
 /**
  * Lists what a role has today, and may lack once some of the stack's policies are written, in any order.
@@ -58,10 +61,10 @@ export function locksOut(children: readonly DeployedChild[], stored: Documents, 
     return (
         roles.every((role) => !ANY_RIGHT.isMet(describe(role))) ||
         roles
-            .filter((role) => [own?.identity, own?.former, last?.identity].includes(role))
+            .filter((role) => [own?.identity, last?.identity].includes(role))
             .some((role) => {
                 const [today, after] = [describeDeployedRights(children, role, stored), describe(role)];
-                return !ANY_RIGHT.isMet(after) || endsWriting(listWriteNeeds(children, role), today, after);
+                return !ANY_RIGHT.isMet(after) || listEndedWays(children, role, today, after).length > 0;
             })
     );
 }
@@ -81,14 +84,11 @@ export function findStrandedRoles(
         const policies = toObject(planned.roles)[role];
         const { boundary, documents } = toObject(policies);
         if (policies === undefined || documents === UNKNOWN) return [];
-        const writing = listWriteNeeds(children, role);
         const [today, after] = [describeDeployedRights(children, role, stored), describeRights(policies)];
         const from = `the role "${role}"`;
-        if (ANY_RIGHT.isMet(after) && endsWriting(writing, today, after)) {
-            const fix = "keep a statement that allows the role one of these actions on itself";
-            const items = listNames(writing.filter(({ isMet }) => isMet(today)));
-            return [{ kind: "deployer", from, deployer: role, items, fix }];
-        }
+        const ended = ANY_RIGHT.isMet(after) ? listEndedWays(children, role, today, after) : [];
+        if (ended.length > 0)
+            return [{ kind: "deployer", from, deployer: role, items: listNames(ended), fix: KEEP_WAY }];
         const isReplaced = boundary !== undefined && boundary !== outputs.permissionsBoundary;
         const other = isReplaced ? { boundary } : undefined;
         const all = [
@@ -101,7 +101,10 @@ export function findStrandedRoles(
         const lacked = [
             // Once the policies may be written, a refusal would itself leave the role halfway.
             ...(planned.isPending === true ? listEndangered(children, role, stored, all, other) : []),
-            ...listMovedInline(children, role, [...stored, ...written], policies, [ANY_RIGHT, ...writing]),
+            ...listMovedInline(children, role, [...stored, ...written], policies, [
+                ANY_RIGHT,
+                ...listWriteNeeds(children, role),
+            ]),
         ].filter(({ isMet }) => isMet(today) && (isMet(after) || mayHaveMoved));
         const fix = `add the new statements beside the old ones${outputs.permissionsBoundary ? ", also in today's boundary" : ""}, and deploy. Remove the old ones in a later deployment`;
         if (lacked.includes(ANY_RIGHT)) return [{ kind: "halfway", from, items: [ANY_RIGHT.name], fix }];
@@ -135,12 +138,6 @@ function listMovedInline(
             !need.isMet(describeDeployedRights(others, role, documents))
         );
     });
-}
-
-/** Returns whether a role could write its own policies, and can no longer. */
-function endsWriting(needs: readonly Need[], today: Rights, after: Rights): boolean {
-    const mayWrite = (rights: Rights): boolean => needs.some(({ isMet }) => isMet(rights));
-    return mayWrite(today) && !mayWrite(after) && listForeignPolicies(after).length === 0;
 }
 
 function meets(document: unknown, need: Need): boolean {

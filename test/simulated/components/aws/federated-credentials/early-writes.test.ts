@@ -179,7 +179,7 @@ describe("the deployer's right to write policies", () => {
     const Condition = { StringEquals: { "aws:ResourceTag/team": "a" } };
     const IF_TAGGED = withParts({ Action: "iam:*", Condition });
     const DENIAL = { Effect: "Deny", Action: "iam:*", Resource: "*" };
-    const ENDS = /could no longer write its own policies.*From the role "deploy": - iam:PutRolePolicy/;
+    const ENDS = /might no longer write its own policies.*From the role "deploy": - iam:PutRole/;
     const preview = async (stack: TestStack, program: () => unknown): Promise<string> =>
         (await stack.preview(program, { mocks: { call } }).then(() => "", String)).replaceAll(/\s+/g, " ");
     const having =
@@ -188,6 +188,8 @@ describe("the deployer's right to write policies", () => {
             federate(role, more);
         };
     const fromAws = (name: string) => having({ managedPolicies: { own: `arn:aws:iam::aws:policy/${name}` } });
+    const boundedByAws = (name: string) =>
+        having({ inlinePolicies: { own: BOTH } }, { permissionsBoundary: `arn:aws:iam::aws:policy/${name}` });
     const bounded = (limit: string) => () => {
         federate(
             { inlinePolicies: { own: BOTH } },
@@ -212,11 +214,45 @@ describe("the deployer's right to write policies", () => {
             attaching(withParts({ Action: "iam:*", Resource: "arn:aws:iam::*:*/app-*" })),
         ],
         ["leaves the boundary", bounded(BOTH), bounded(FILES)],
+        [
+            "cannot lift the boundary",
+            bounded(BOTH),
+            bounded(toDocument("Allow", "s3:*", "iam:PutRolePolicy")),
+        ],
+        [
+            "is outside a boundary of AWS's",
+            having({ inlinePolicies: { own: BOTH } }),
+            boundedByAws("PowerUserAccess"),
+        ],
+        ["gets a condition", attaching(BOTH), attaching(IF_TAGGED)],
+        [
+            "is denied under a condition",
+            attaching(BOTH),
+            attaching(withParts({ Action: "*" }, { ...DENIAL, Condition })),
+        ],
+        ["had a condition", attaching(IF_TAGGED), attaching(FILES)],
     ])("does not end for good: it %s", async (_case, before, after) => {
         const stack = await deployAsRole(before);
         expect(await preview(stack, after)).toMatch(ENDS);
         expect(await update(stack, after)).toEqual({ refusal: expect.stringMatching(ENDS), written: [] });
         await expect((await deploy(before)).update(after)).resolves.toBeUndefined();
+    });
+
+    test("may leave a role once another has deployed", async () => {
+        const declare = (own: string) => () => {
+            const toRole = (name: string, policy: string) => ({
+                subjects: [name],
+                inlinePolicies: { policy },
+            });
+            federate({}, { roles: { deploy: toRole("main", own), next: toRole("next", IAM) } });
+        };
+        const stack = await deployAsRole(declare(BOTH));
+        const asNext = {
+            mocks: { call: (args) => call(args) && { ...CALLER, arn: CALLER.arn.replace("deploy", "next") } },
+        };
+        await expect(stack.update(declare(FILES), asNext)).rejects.toThrow(/first\s+deploy\s+once\s+as/);
+        await stack.update(declare(BOTH), asNext);
+        await expect(stack.update(declare(FILES), asNext)).resolves.toBeUndefined();
     });
 
     test("ends for good with the preview's value of `allowLockout`", async () => {
@@ -269,7 +305,9 @@ describe("the deployer's right to write policies", () => {
         ["inline policies", inlining],
     ])("moves between deployed %s in two steps only", async (_kind, declare) => {
         const stack = await deployAsRole(declare(BOTH, QUEUES));
-        await expect(stack.preview(declare(FILES, IAM))).rejects.toThrow(/- iam:PutRolePolicy, with which/);
+        await expect(stack.preview(declare(FILES, IAM))).rejects.toThrow(
+            /- iam:PutRolePolicy on arn:aws:iam::\d+:role\/deploy, with/,
+        );
         expect(await update(stack, declare(FILES, IAM))).toEqual({
             refusal: expect.stringMatching(HALFWAY),
             written: [],
@@ -307,8 +345,19 @@ describe("the deployer's right to write policies", () => {
 
     test.each([
         ["stays while other rights move", split(IAM, FILES)],
-        ["gets a condition", attaching(IF_TAGGED)],
-        ["is denied under a condition", attaching(withParts({ Action: "*" }, { ...DENIAL, Condition }))],
+        [
+            "has a denial of something else",
+            attaching(withParts({ Action: "*" }, { ...DENIAL, Action: "iam:CreateUser" })),
+        ],
+        [
+            "has a denial for other roles",
+            attaching(withParts({ Action: "*" }, { ...DENIAL, Resource: "arn:aws:iam::*:role/admin" })),
+        ],
+        [
+            "gets a boundary that it may lift",
+            bounded(toDocument("Allow", "s3:*", "iam:DeleteRolePermissionsBoundary")),
+        ],
+        ["gets AdministratorAccess as its boundary", boundedByAws("AdministratorAccess")],
         ["keeps one of its ways", attaching(toDocument("Allow", "iam:CreatePolicyVersion"))],
         [
             "moves out of a policy that is deleted last",
@@ -360,6 +409,18 @@ describe("the deployer's right to write policies", () => {
         const stack = await deploy(attaching(BOTH));
         await expect(stack.update(split(FILES, IAM))).resolves.toBeUndefined();
     });
+});
+
+test.each([
+    [["ci-*"], expect.stringMatching(/would lock out deploy.*the session name "it".*keep that session name/)],
+    [["ci-*", "i?"], ""],
+])("the deployer's role keeps the name of its session: %j", async (sessionNames, refusal) => {
+    const declare =
+        (more = {}) =>
+        () => {
+            federate({ inlinePolicies: { files: FILES }, ...more });
+        };
+    expect((await update(await deployAsRole(declare()), declare({ sessionNames }))).refusal).toEqual(refusal);
 });
 
 describe("a role that has rights before and after the update", () => {
