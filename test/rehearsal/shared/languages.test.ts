@@ -213,7 +213,7 @@ describe("the generated package", function () {
                 plugins: { standIns: ["kubernetes"] },
                 environment: { PYTHONPATH: join(project.folder, "sdk") },
             });
-            assert.match(await gateway.run(python, join(SUPPORT, "inline.py"), "preview"), /\+ 5 to create/);
+            assert.match(await gateway.run(python, join(SUPPORT, "inline.py"), "preview"), /\+ 6 to create/);
         });
     });
 

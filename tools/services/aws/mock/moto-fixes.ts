@@ -140,9 +140,14 @@ function formToXml(form: Form, prefix: string): string | undefined {
         .join("");
 }
 
-/** moto drops the description of a security group rule that refers to another group. */
+/** moto drops the description of a security group rule that refers to another group, and a change of that group. */
 function fixSecurityGroupRules(): Handlers {
     const descriptions = new Map<string | undefined, string>();
+    const groups = new Map<string | undefined, string | undefined>();
+    const showGroup = (rule: string): string => {
+        const group = groups.get(/^[\w-]+/.exec(rule)?.[0]);
+        return group ? rule.replace(/(<referencedGroupInfo>[^]*?<groupId>)[\w-]+/, `$1${group}`) : rule;
+    };
     const storeDescription: Handler = async ({ form }, next) => {
         const response = await next();
         const description = form["IpPermissions.1.Groups.1.Description"];
@@ -154,18 +159,21 @@ function fixSecurityGroupRules(): Handlers {
         "ec2:AuthorizeSecurityGroupIngress": storeDescription,
         "ec2:AuthorizeSecurityGroupEgress": storeDescription,
         "ec2:ModifySecurityGroupRules"({ form }, next) {
-            descriptions.delete(form["SecurityGroupRule.1.SecurityGroupRuleId"]);
+            const ruleId = form["SecurityGroupRule.1.SecurityGroupRuleId"];
+            descriptions.delete(ruleId);
+            groups.set(ruleId, form["SecurityGroupRule.1.SecurityGroupRule.ReferencedGroupId"]);
             return next();
         },
         async "ec2:DescribeSecurityGroupRules"({ form }, next) {
             const description = descriptions.get(form["SecurityGroupRuleId.1"]);
-            if (description === undefined) return next();
+            const start = "<securityGroupRuleId>";
+            const response = editResponse(await next(), (text) =>
+                text.split(start).map(showGroup).join(start),
+            );
+            if (description === undefined) return response;
             const element = xmlElement("description", escapeXml(description));
-            return editResponse(await next(), (text) =>
-                withoutElements(text, ["description"]).replace(
-                    "<securityGroupRuleId>",
-                    (start) => element + start,
-                ),
+            return editResponse(response, (text) =>
+                withoutElements(text, ["description"]).replace(start, () => element + start),
             );
         },
     };
