@@ -94,13 +94,13 @@ describe("the generated package", function () {
         const runGo = (...args: string[]) =>
             runTool("go", args, {
                 cwd: project.folder,
-                environment: { GOFLAGS: "-mod=readonly -buildvcs=false", GOWORK: "off" },
+                environment: { GOFLAGS: "-mod=mod -buildvcs=false", GOWORK: "off" },
             });
         const buildProgram = () => runGo("build", "-ldflags", "-s -w", "-o", "program", ".");
         before(async function () {
             project = await open("go/account-mfa");
             await generatePackage(this, "go", join(project.folder, "sdk"));
-            // The CLI's module pins Pulumi's SDK and all that it needs.
+            // The CLI's module pins Pulumi's SDK, whose own requirements give the rest.
             cpSync(CLI_MODULE, project.folder, { recursive: true });
             await runGo(
                 "mod",
