@@ -25,7 +25,7 @@ const ACCELERATORS: Readonly<Record<string, string>> = { "osc-sdk-python": "ruam
 
 /** The packages that tests use as they come, with their versions. */
 const PYTHON_TOOLS = {
-    "ansible-core": "2.19.15",
+    "ansible-core": "2.22.1",
     cmarkgfm: "2025.10.22",
     cryptography: "50.0.2",
     // The last version whose types of the standard library know Python 3.8.
