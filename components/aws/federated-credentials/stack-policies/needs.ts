@@ -29,10 +29,10 @@ export function listWriteNeeds(children: readonly DeployedChild[], role: string)
 export function listEndedWays(
     children: readonly DeployedChild[],
     role: string,
-    today: Rights,
-    after: Rights,
+    deployed: Rights,
+    planned: Rights,
 ): readonly Need[] {
-    if (listForeignPolicies(after).length > 0) return [];
+    const [today, after] = [trustForeignPolicies(deployed), trustForeignPolicies(planned)];
     for (const isFavoured of [true, false]) {
         const { policies, boundary } = listWays(children, role, isFavoured);
         const lifts = (rights: Rights): boolean =>
@@ -51,6 +51,12 @@ export function listEndedWays(
 /** Lists the policies whose statements are not read, other than AWS's own. */
 export function listForeignPolicies({ role: { rights = [] } }: Rights): readonly string[] {
     return rights.flatMap((right) => ("name" in right ? right.name : [])).filter(mayBeStackPolicy);
+}
+
+/** Such a policy may allow anything, like one that is not known yet. A boundary and a denial still limit it. */
+function trustForeignPolicies(described: Rights): Rights {
+    const unknown = listForeignPolicies(described).map((name) => ({ name, unknown: name }));
+    return { role: { ...described.role, rights: [...(described.role.rights ?? []), ...unknown] } };
 }
 
 /** @param isFavoured whether each condition counts in the role's favour, or against it. Nothing evaluates one. */

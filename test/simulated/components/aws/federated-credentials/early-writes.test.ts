@@ -179,6 +179,7 @@ describe("the deployer's right to write policies", () => {
     const Condition = { StringEquals: { "aws:ResourceTag/team": "a" } };
     const IF_TAGGED = withParts({ Action: "iam:*", Condition });
     const DENIAL = { Effect: "Deny", Action: "iam:*", Resource: "*" };
+    const FOREIGN = { managedPolicies: { own: "arn:aws:iam::123456789012:policy/of-another-stack" } };
     const ENDS = /might no longer write its own policies.*From the role "deploy": - iam:PutRole/;
     const preview = async (stack: TestStack, program: () => unknown): Promise<string> =>
         (await stack.preview(program, { mocks: { call } }).then(() => "", String)).replaceAll(/\s+/g, " ");
@@ -229,6 +230,16 @@ describe("the deployer's right to write policies", () => {
             "is denied under a condition",
             attaching(BOTH),
             attaching(withParts({ Action: "*" }, { ...DENIAL, Condition })),
+        ],
+        [
+            "may be in a policy from elsewhere, which goes",
+            having(FOREIGN),
+            having({ inlinePolicies: { own: FILES } }),
+        ],
+        [
+            "is denied beside a policy from elsewhere",
+            having(FOREIGN),
+            having({ ...FOREIGN, inlinePolicies: { own: withParts(DENIAL) } }),
         ],
         ["had a condition", attaching(IF_TAGGED), attaching(FILES)],
     ])("does not end for good: it %s", async (_case, before, after) => {
