@@ -124,9 +124,13 @@ describe("a rotated SSH key on a bad day", function () {
             await workstation.run("pulumi up --skip-preview");
             const kept = await key.keep();
             workstation.edit("index.ts", ' ada: "ada",', "");
+            let update = "pulumi up --skip-preview";
             const outage = {
                 begin: () => Promise.resolve((roles.isReachable = false)),
-                end: () => Promise.resolve((roles.isReachable = true)),
+                end: () => {
+                    update += " --refresh";
+                    return Promise.resolve((roles.isReachable = true));
+                },
             };
             await assertAccessEnds({
                 ...replaceKey,
@@ -136,7 +140,7 @@ describe("a rotated SSH key on a bad day", function () {
                     keepsAccess: () => kept.signsIn(),
                     listed: /\bada\b/,
                 },
-                steps: [() => workstation.run("pulumi up --skip-preview"), ...replaceKey.steps],
+                steps: [() => workstation.run(update), ...replaceKey.steps],
                 ...(hasOutage && { outage }),
             });
         });
