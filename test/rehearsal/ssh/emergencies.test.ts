@@ -21,6 +21,8 @@ import { foundOrSkip } from "../../support/shared/skip";
 import { findSshCluster, startSshCluster, type SshCluster } from "../../support/ssh/ssh-cluster";
 import { SshClient } from "../../support/ssh/ssh-login";
 
+const WORKER_TAG = { key: "RotateSSHKeys", value: "ssh-keys/prod" };
+
 describe("a rotated SSH key on a bad day", function () {
     this.timeout(OPENING);
     const { directory, open } = useExampleProject("ssh");
@@ -67,7 +69,7 @@ describe("a rotated SSH key on a bad day", function () {
         await putAwsCli(this, join(directory, "programs"));
         cluster = await startSshCluster(parts, {
             count: 2,
-            tag: { key: "RotateSSHKeys", value: "example/prod" },
+            tag: WORKER_TAG,
         });
         client = new SshClient(parts.openSsh);
         ends.push(() => cluster.end(), client.end.bind(client));
@@ -165,6 +167,7 @@ describe("a rotated SSH key on a bad day", function () {
     it("is deployed anew after a lost state, while the former key still works", async () => {
         const logIn = 'portcullis ssh exec "$KEY" -n -- true\n';
         // The provider gives names a random suffix. Its stand-in derives that from the URN, so it needs another stack.
+        workstation.edit("index.ts", "schedule:", `workerTag: ${JSON.stringify(WORKER_TAG)}, schedule:`);
         await runAndRotate("pulumi stack init anew --copy-config-from prod\npulumi up --skip-preview");
         await workstation.run(`${logIn}KEY=$(pulumi stack output secretArn)\n${logIn}`);
     });
