@@ -259,7 +259,10 @@ describe("the deployer's right to write policies", () => {
         };
         const stack = await deployAsRole(declare(BOTH));
         const asNext = {
-            mocks: { call: (args) => call(args) && { ...CALLER, arn: CALLER.arn.replace("deploy", "next") } },
+            mocks: {
+                call: (args: pulumi.runtime.MockCallArgs) =>
+                    call(args) && { ...CALLER, arn: CALLER.arn.replace("deploy", "next") },
+            },
         };
         await expect(stack.update(declare(FILES), asNext)).rejects.toThrow(/first\s+deploy\s+once\s+as/);
         await stack.update(declare(BOTH), asNext);

@@ -71,12 +71,14 @@ it("compares, reads, changes and deletes a rule that names no certificate in the
     await (deployed ??= stack.up(program));
     const plan = revealSecrets(stack.find("account-plan").outputs);
     const rule = stack.find("account-rule-certificate-1");
-    const [earlier, provider] = [stack.startProvider(), stack.startProvider()].map((process) => {
+    const startRun = () => {
+        const process = stack.startProvider();
         process.declared.hasProgram = true;
         process.declared.markDeployment();
         process.declared.add("outscale:ApiAccessPlan", { inputs: plan, last: plan });
         return process.getProvider(rule);
-    });
+    };
+    const [earlier, provider] = [startRun(), startRun()];
     const own = { ...rule.checkedInputs, ipRanges: ["203.0.113.0/24"], description: "alone" };
     const { id, outs } = await earlier.create(own);
     const alone = { plan: undefined, clientCertificates: [] };
