@@ -101,7 +101,7 @@ export function buildLoginEntry(login: Login): Entry {
         who: principal,
         how,
         conditions: {
-            principal: { equals: principal },
+            principal: principal === "*" ? { like: principal } : { equals: principal },
             workerTag: { equals: workers },
             ...(authority !== undefined && { authority: { equals: authority } }),
             ...(address !== undefined && { address }),

@@ -137,7 +137,9 @@ function readSigner({ suffix, outputs }: DeployedChild): readonly Issuance[] {
 }
 
 const vaultRoleSchema = z.object({
-    allowedUsers: z.string(),
+    allowUserCertificates: z.boolean().nullish(),
+    allowedUsers: z.string().nullish(),
+    defaultUser: z.string().nullish(),
     defaultCriticalOptions: z.record(z.string(), z.string()).nullish(),
 });
 
@@ -146,11 +148,14 @@ function readVaultRole({ suffix, outputs }: DeployedChild): readonly Issuance[] 
     const role = vaultRoleSchema.safeParse(outputs).data;
     if (authority === undefined || role === undefined) return [];
     const options = role.defaultCriticalOptions ?? {};
+    // A role that was changed by hand may sign for nobody. Vault allows its default user without listing it.
+    const users = role.allowUserCertificates === false ? [] : [role.allowedUsers, role.defaultUser];
+    const split = (...lists: readonly unknown[]): string[] => [...new Set(lists.join().match(/[^,\s]+/g))];
     return [
         {
             authority,
-            principals: role.allowedUsers.split(","),
-            sourceAddresses: options["source-address"]?.split(",") ?? [],
+            principals: split(...users),
+            sourceAddresses: split(options["source-address"]),
             command: options["force-command"],
         },
     ];

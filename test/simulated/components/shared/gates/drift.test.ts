@@ -173,6 +173,18 @@ describe("after a refresh", () => {
         expect(await print(await deploy(program, changed), program)).toBe("");
     });
 
+    test.each([
+        [{ allowedUsers: "", defaultUser: "" }, /1 gains access\n\+ ec2-user/],
+        [{ allowUserCertificates: false }, /1 gains access\n\+ ec2-user/],
+        [{ allowedUsers: "*", defaultUser: "" }, /^- \*/m],
+        [{ allowedUsers: "root, ec2-user", defaultUser: "" }, /1 loses access.*\n- root/],
+    ])("SshCertificates repairs Vault's role, which has %j", async (values, row) => {
+        const program = declare("SshCertificates", { vault: { mounts: "ssh" } });
+        const state = refresh(await deploy(program), /^gate-authority-.*-role$/, set(values));
+        expect(await print(state, program)).toMatch(row);
+        expect(await print(await deploy(program, state), program)).toBe("");
+    });
+
     test("prints nothing for another spelling", async () => {
         const program = declare("FederatedCredentials");
         const respell: Edit = ({ assumeRolePolicy }) => ({
