@@ -59,10 +59,14 @@ describe("SSH certificates on the real engine", function () {
         return Promise.all(cluster.workers.map(({ ssh }) => tryLogin({ ...ssh, user }, privateKey, given)));
     };
 
-    /** Deploys a change, and returns its tables and warnings on one line. */
+    let hasFailed = false;
+    /** Deploys a change, with a refresh after a failure, and returns its tables and warnings on one line. */
     const deploy = async (args: Partial<SshCertificatesArgs>): Promise<string> => {
         change = args;
-        const { diagnostics } = await stack.up();
+        const refresh = hasFailed;
+        hasFailed = true;
+        const { diagnostics } = await stack.up({ refresh });
+        hasFailed = false;
         return diagnostics.map(({ message }) => message.replaceAll(/\s+/g, " ")).join(" ");
     };
 
