@@ -81,7 +81,8 @@ describe("a managed policy that the stack declares", function () {
         const actions = awsMock.calls.slice(start).map(({ action }) => action);
         assert.deepEqual(
             actions.filter((action) => writes.includes(action)),
-            writes,
+            // The refused update has left its boundary.
+            [...writes, "DeletePolicy"],
         );
     });
 
