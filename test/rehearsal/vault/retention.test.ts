@@ -165,7 +165,7 @@ describe("what outlives a stack, on the real AWS provider", function () {
         );
     });
 
-    it("takes it back, and after that one update a destroy leaves keys, copy, lists and a record that leads elsewhere", async () => {
+    it("takes it back, and then a destroy leaves keys, copy, lists and a record that leads elsewhere", async () => {
         const AliasTarget = {
             HostedZoneId: "Z1",
             DNSName: "second.example.org",
@@ -175,16 +175,17 @@ describe("what outlives a stack, on the real AWS provider", function () {
             { Action: "UPSERT", ResourceRecordSet: { Name: SERVER_NAME, Type: "A", AliasTarget } },
         ];
         const zone = `--hosted-zone-id ${privateZoneId}`;
-        await run(
-            `aws route53 change-resource-record-sets ${zone} --change-batch '${JSON.stringify({ Changes })}'`,
-        );
         const { changes } = await stack.up({
             program: () => declareAll(outputs.KEY_ARN),
             exclude,
-            // What is excluded keeps each update unfinished, and a refresh would restore the record.
-            environment: { PORTCULLIS_WITHOUT_STATE: "1" },
+            refresh: true,
         });
         assert.equal(changes.import, 1);
+        await run(
+            `aws route53 change-resource-record-sets ${zone} --change-batch '${JSON.stringify({ Changes })}'`,
+        );
+        // A refresh would restore the record.
+        await stack.up({ program: () => declareAll(outputs.KEY_ARN), exclude });
         const from = aws.calls.length;
         await stack.destroy();
 
