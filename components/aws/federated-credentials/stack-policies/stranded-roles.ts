@@ -87,8 +87,6 @@ export function findStrandedRoles(
         const [today, after] = [describeDeployedRights(children, role, stored), describeRights(policies)];
         const from = `the role "${role}"`;
         const ended = ANY_RIGHT.isMet(after) ? listEndedWays(children, role, today, after) : [];
-        if (ended.length > 0)
-            return [{ kind: "deployer", from, deployer: role, items: listNames(ended), fix: KEEP_WAY }];
         const isReplaced = boundary !== undefined && boundary !== outputs.permissionsBoundary;
         const other = isReplaced ? { boundary } : undefined;
         const all = [
@@ -107,9 +105,13 @@ export function findStrandedRoles(
             ]),
         ].filter(({ isMet }) => isMet(today) && (isMet(after) || mayHaveMoved));
         const fix = `add the new statements beside the old ones${outputs.permissionsBoundary ? ", also in today's boundary" : ""}, and deploy. Remove the old ones in a later deployment`;
-        if (lacked.includes(ANY_RIGHT)) return [{ kind: "halfway", from, items: [ANY_RIGHT.name], fix }];
         const items = listNames(lacked).map((action) => `${action}, with which Pulumi finishes the update`);
-        return [{ kind: "halfway", from, deployer: role, items, fix }];
+        return [
+            { kind: "deployer", from, deployer: role, items: listNames(ended), fix: KEEP_WAY },
+            lacked.includes(ANY_RIGHT)
+                ? { kind: "halfway", from, items: [ANY_RIGHT.name], fix }
+                : { kind: "halfway", from, deployer: role, items, fix },
+        ];
     });
 }
 

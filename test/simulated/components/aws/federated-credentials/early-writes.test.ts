@@ -502,6 +502,11 @@ describe("a role that has rights before and after the update", () => {
         expect((await update(stack, after)).refusal).toBe("");
     });
 
+    test("is never without any while it also gives up its rights in IAM", async () => {
+        const stack = await deploy(attaching(toDocument("Allow", "*")));
+        await expect(stack.preview(split(ONLY_DENIAL, FILES))).rejects.toThrow(/- all of its rights/);
+    });
+
     test("must have its new statements in a boundary that it leaves", async () => {
         const stack = await deploy(bounding(FILES, FILES));
         const { refusal, written } = await update(stack, attaching(QUEUES));
