@@ -5,6 +5,7 @@ import { withFallbackCertificates, type ApiContext } from "../lockout/account-ac
 import type { OutscaleApi } from "../api/client";
 import { isRefusedByRules } from "../api/errors";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
+import { PLAN_TOKEN, PROOF_TOKEN } from "../plan/plan-inputs";
 import { getRunState } from "../run-state";
 import type { CertificateInputs } from "../schemas";
 import { assertNotHeld } from "../takeover";
@@ -33,6 +34,10 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
 ): ResourceType<Inputs, State & AccountBinding, OutscaleApi> {
     const findDrift = innerType.drift?.bind(innerType);
     const prepareImport = innerType.prepareImport?.bind(innerType);
+    // A check must not get in by a certificate that the program has dropped.
+    const run: typeof runInAccount = [PLAN_TOKEN, PROOF_TOKEN].includes(innerType.token)
+        ? (context, state, work) => work(withAccountCheck(context, state))
+        : runInAccount;
     return {
         ...innerType,
 
@@ -66,7 +71,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             }
             if (findDrift === undefined) return NOTHING_CHANGED;
             const checkDrift = (driftContext: ApiContext) =>
-                runInAccount(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
+                run(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
             return context.declared.isDeployment
                 ? checkDrift(context)
                 : ((await runIfOnline(context, checkDrift)) ?? NOTHING_CHANGED);
@@ -93,7 +98,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             if (isImported) await assertNotHeld(() => id, context);
             const live = isImported
                 ? await innerType.read(id, state, withAccountCheck(await withStackCertificates(context)))
-                : await runInAccount(context, state, (bound) => innerType.read(id, state, bound));
+                : await run(context, state, (bound) => innerType.read(id, state, bound));
             return (
                 live && {
                     id: live.id,
@@ -103,7 +108,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         },
 
         async update(id, state, inputs, context) {
-            const nextState = await runInAccount(context, state, (bound) =>
+            const nextState = await run(context, state, (bound) =>
                 innerType.update(id, state, inputs, bound),
             ).catch(rethrowWithAccountId(state, context));
             return withAccountId(nextState, state, context);
@@ -116,7 +121,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             if (isAdoptingAccount(accountId, context) && isOtherAccount) return;
             const prepared = await prepareDeletion({ token: innerType.token, id, state }, context);
             if (prepared !== undefined)
-                await runInAccount(prepared, state, (bound) => innerType.delete(id, state, bound));
+                await run(prepared, state, (bound) => innerType.delete(id, state, bound));
         },
     };
 }
