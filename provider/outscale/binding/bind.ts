@@ -5,7 +5,6 @@ import { withFallbackCertificates, type ApiContext } from "../lockout/account-ac
 import type { OutscaleApi } from "../api/client";
 import { isRefusedByRules } from "../api/errors";
 import { listPlanCertificates, getResourceApi } from "../lockout/fallback-certificates";
-import { PLAN_TOKEN, PROOF_TOKEN } from "../plan/plan-inputs";
 import { getRunState } from "../run-state";
 import type { CertificateInputs } from "../schemas";
 import { assertNotHeld } from "../takeover";
@@ -34,10 +33,6 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
 ): ResourceType<Inputs, State & AccountBinding, OutscaleApi> {
     const findDrift = innerType.drift?.bind(innerType);
     const prepareImport = innerType.prepareImport?.bind(innerType);
-    // A check must not get in by a certificate that the program has dropped.
-    const run: typeof runInAccount = [PLAN_TOKEN, PROOF_TOKEN].includes(innerType.token)
-        ? (context, state, work) => work(withAccountCheck(context, state))
-        : runInAccount;
     return {
         ...innerType,
 
@@ -71,7 +66,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             }
             if (findDrift === undefined) return NOTHING_CHANGED;
             const checkDrift = (driftContext: ApiContext) =>
-                run(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
+                readInAccount(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
             return context.declared.isDeployment
                 ? checkDrift(context)
                 : ((await runIfOnline(context, checkDrift)) ?? NOTHING_CHANGED);
@@ -98,7 +93,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             if (isImported) await assertNotHeld(() => id, context);
             const live = isImported
                 ? await innerType.read(id, state, withAccountCheck(await withStackCertificates(context)))
-                : await run(context, state, (bound) => innerType.read(id, state, bound));
+                : await readInAccount(context, state, (bound) => innerType.read(id, state, bound));
             return (
                 live && {
                     id: live.id,
@@ -108,9 +103,9 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         },
 
         async update(id, state, inputs, context) {
-            const nextState = await run(context, state, (bound) =>
-                innerType.update(id, state, inputs, bound),
-            ).catch(rethrowWithAccountId(state, context));
+            const nextState = await innerType
+                .update(id, state, inputs, withAccountCheck(context, state))
+                .catch(rethrowWithAccountId(state, context));
             return withAccountId(nextState, state, context);
         },
 
@@ -120,14 +115,16 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             // When the user moves the stack to another account, leave the objects in the former account untouched.
             if (isAdoptingAccount(accountId, context) && isOtherAccount) return;
             const prepared = await prepareDeletion({ token: innerType.token, id, state }, context);
-            if (prepared !== undefined)
-                await run(prepared, state, (bound) => innerType.delete(id, state, bound));
+            if (prepared !== undefined) await innerType.delete(id, state, withAccountCheck(prepared, state));
         },
     };
 }
 
-/** An object that was imported, or is older than the rules, may name no certificate. The stack's then get it in. */
-async function runInAccount<Result>(
+/**
+ * An object that was imported, or is older than the rules, may name no certificate. The stack's then read it. A write gets
+ * no such retry: in a run that skips the plan, nothing would keep it from removing their own way in.
+ */
+async function readInAccount<Result>(
     context: ApiContext,
     state: CertificateInputs,
     work: (context: ApiContext) => Promise<Result>,

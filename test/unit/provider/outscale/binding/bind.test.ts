@@ -67,7 +67,7 @@ describe.each([
     });
 });
 
-it("compares, reads, changes and deletes a rule that names no certificate in the closed account, by the stack's certificate", async () => {
+it("reads a rule that names no certificate by the stack's, but does not change it with that", async () => {
     await (deployed ??= stack.up(program));
     const plan = revealSecrets(stack.find("account-plan").outputs);
     const rule = stack.find("account-rule-certificate-1");
@@ -86,11 +86,11 @@ it("compares, reads, changes and deletes a rule that names no certificate in the
         { ...revealSecrets(outs), ...alone },
         { ...own, ...alone },
     ];
-    const listDescriptions = () => stack.account.snapshot().rules.map(({ Description }) => Description);
     expect((await provider.diff(id, state, inputs)).changes).toBe(false);
     expect((await provider.read(id, state)).id).toBe(id);
-    await provider.update(id, state, { ...inputs, description: "changed" });
-    expect(listDescriptions()).toContain("changed");
-    await provider.delete(id, { ...state, description: "changed" });
-    expect(listDescriptions()).not.toContain("changed");
+    const before = structuredClone(stack.account.snapshot().rules);
+    await expect(provider.update(id, state, { ...inputs, description: "changed" })).rejects.toThrow(
+        "HTTP 401",
+    );
+    expect(stack.account.snapshot().rules).toEqual(before);
 });
