@@ -36,7 +36,7 @@ export function assessStack(
         ),
         otherAccess: listOtherAccess(details, components),
         findings: [
-            ...reportUnsettled(details, unsettled),
+            ...reportUnsettled(unsettled),
             ...checkSubjects(details, owners, listChildren),
             ...listFindings(details, components, listChildren, period.now),
             ...findFormerSecretIds(details, listChildren, liveFindings, period.now),

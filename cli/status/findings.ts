@@ -14,8 +14,7 @@ import { locatePage } from "../../provider/shared/manual";
 import type { ListChildren } from "./gates";
 import { checkImageAges } from "./image-age";
 import type { Finding } from "./report";
-import { findUnfinishedComponents, findUnfinishedKeys, findUnsettledShares } from "./unfinished";
-import { describeRetry } from "./unsettled";
+import { findUnfinishedComponents, findUnfinishedKeys, findUnsettledShares, RETRY } from "./unfinished";
 import { COMPONENTS } from "../../provider/catalogue";
 
 const LOCKOUT_PAGE = locatePage("docs/emergency/locked-out.md");
@@ -104,7 +103,7 @@ function checkDeployment({ state, components, uninitialized }: StateDetails): re
             ...base,
             state: "attention",
             text: `The last deployment left ${joinNamesTruncated(uninitialized.map(parseResourceName), MAX_NAMES)} unfinished.`,
-            remedy: describeRetry(state),
+            remedy: RETRY,
         });
     const hasOwnResource = state.resources.some(({ type }) =>
         /^(portcullis:|pulumi-nodejs:dynamic\/)/.test(type),

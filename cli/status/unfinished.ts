@@ -7,7 +7,7 @@ import { nameArgument, withNaming } from "../../provider/shared/text/naming";
 import type { Finding } from "./report";
 import { COMPONENTS, GATE_TYPES } from "../../provider/catalogue";
 
-const REMEDY = "Run `pulumi up`, which tries again, and shows the error if it remains.";
+export const RETRY = "Run `pulumi up`, which tries again, and shows the error if it remains.";
 
 export function findUnfinishedComponents(
     { state, components, componentsWithoutOutputs }: StateDetails,
@@ -20,7 +20,7 @@ export function findUnfinishedComponents(
     const trustOwners = filterByToken(state.resources, "pki:TrustRecord").map(({ parent }) => parent);
     return components.flatMap((urn): Finding[] => {
         const { type = "", name = "" } = parseComponentUrn(urn) ?? {};
-        const base = { component: name, topic: "deployment", state: "attention", remedy: REMEDY } as const;
+        const base = { component: name, topic: "deployment", state: "attention", remedy: RETRY } as const;
         // Every release has given outputs to the components without a gate.
         if (COMPONENTS.has(type) && !GATE_TYPES.has(type) && componentsWithoutOutputs.includes(urn))
             return [{ ...base, text: `No deployment of this ${type} has finished.` }];

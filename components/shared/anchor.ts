@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { inspectOutput, toDependency } from "../../provider/engine/classes/internals";
 import { ANCHOR_TYPE, mayGoWithoutState } from "../../provider/engine/engine-names";
-import { stopIfIncomplete } from "./completion";
+import { isLeftOut, stopIfIncomplete } from "./completion";
 import { listDependencies } from "./chain";
 import type { DeployedContext } from "./labels";
 
@@ -34,7 +34,7 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
         const [off, on] = [`${name}-anchor`, `${name}-${PROTECTED_SUFFIX}`];
         // By the time that this runs, the anchor is among the children itself.
         const listOthers = () => children.filter((child) => child !== this);
-        const anchored = Promise.resolve().then(() => listAnchored(listOthers));
+        const anchored = Promise.resolve().then(() => listAnchored(listOthers, context));
         // `fleet destroy` only lifts a protection that the program has not asked for.
         const inputs = deletionProtection === undefined ? { isDefault: true } : {};
         super(ANCHOR_TYPE, isProtected ? on : off, inputs, {
@@ -57,15 +57,25 @@ export class ProtectionAnchor extends pulumi.ComponentResource {
     }
 }
 
-/** Leaves out the children that another one leads to, because a refused `destroy` walks every path. */
+/** Omits the children that do not exist, and those that another leads to, because a refused `destroy` walks every path. */
 async function listAnchored(
     listChildren: () => readonly pulumi.Resource[],
+    { readChildren }: DeployedContext,
 ): Promise<readonly pulumi.Resource[]> {
     let urns: readonly (string | undefined)[] = [];
     while (urns.length < listChildren().length) urns = await listUrns(listChildren());
-    const declared = listChildren().map((child) => declaredDependencies.get(child));
-    const reached = new Set(await listCustomUrns(declared));
-    return urns.flatMap((urn) => (urn === undefined || reached.has(urn) ? [] : toDependency(urn)));
+    const areLeftOut = await Promise.all(listChildren().map(isLeftOut));
+    // A component has no id, so nothing shows whether a new one is left out too.
+    const deployed = areLeftOut.includes(true) ? await readChildren() : undefined;
+    const existing = listChildren().filter((child, index) =>
+        pulumi.CustomResource.isInstance(child)
+            ? areLeftOut[index] === false
+            : deployed?.some(({ urn }) => urn === urns[index]) !== false,
+    );
+    const reached = new Set(await listCustomUrns(existing.map((child) => declaredDependencies.get(child))));
+    return (await listUrns(existing)).flatMap((urn) =>
+        urn === undefined || reached.has(urn) ? [] : toDependency(urn),
+    );
 }
 
 function listUrns(resources: readonly pulumi.Resource[]): Promise<readonly (string | undefined)[]> {

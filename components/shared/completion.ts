@@ -1,10 +1,10 @@
 /** Keeps Pulumi from deleting a gate's old ways in during an update that could not create the new ones (docs/adr/0074). */
-import type * as pulumi from "@pulumi/pulumi";
-import { canRunProviders } from "../../provider/engine/classes/engine";
-import { fetchResource, keepRunning } from "../../provider/engine/classes/internals";
+import * as pulumi from "@pulumi/pulumi";
+import { canRunProviders, hasRealEngine } from "../../provider/engine/classes/engine";
+import { fetchResource, keepRunning, transformLast } from "../../provider/engine/classes/internals";
 import { PortcullisError } from "../../provider/shared/errors";
 import { valueIfKnown, resolveUrn } from "./arguments/plain-values";
-import { listDependencies } from "./chain";
+import { listDependencies, type Children } from "./chain";
 import type { DeployedContext } from "./labels";
 
 /** A gate's record, or a component's anchor, which has no id. */
@@ -43,6 +43,34 @@ export async function wasSkipped(record: Registered): Promise<boolean> {
         () => false,
         () => true,
     );
+}
+
+/** Returns whether `--target` or `--exclude` has kept an update from creating the resource. It has not failed. */
+export async function isLeftOut(resource: unknown): Promise<boolean> {
+    if (!pulumi.CustomResource.isInstance(resource) || pulumi.runtime.isDryRun()) return false;
+    // What only stands for a URN has no id.
+    const { id }: Registered = resource;
+    return id !== undefined && (await valueIfKnown(id)) === undefined && !(await wasSkipped(resource));
+}
+
+/** The children that should have waited for one that is left out. */
+export const overtaking = new WeakSet<pulumi.Resource>();
+
+/** Under `--exclude`, Pulumi would store a dependency on a child that does not exist, and then refuse its own state. */
+export function dropSkippedDependencies({ resource }: pulumi.ResourceTransformationArgs): void {
+    if (!hasRealEngine() || pulumi.runtime.isDryRun()) return;
+    const filter = async (dependency: unknown): Promise<unknown> => {
+        const value: unknown = await dependency;
+        if (Array.isArray(value)) return Promise.all(value.map(filter));
+        if (!(await isLeftOut(value))) return value;
+        overtaking.add(resource);
+        return [];
+    };
+    transformLast(resource, ({ props, opts }) => ({
+        props,
+        // The cast is safe: the result has the shape of the dependencies.
+        opts: { ...opts, dependsOn: listDependencies([filter(opts.dependsOn ?? []) as Children[number]]) },
+    }));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run, without its secret arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders, hasRealEngine, isInlineProgram } from "../../provider/engine/classes/engine";
+import { canRunProviders, hasRealEngine, oncePerRun } from "../../provider/engine/classes/engine";
 import { keepRunning } from "../../provider/engine/classes/internals";
 import type { AccessResult } from "../../provider/shared/access/result";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
@@ -32,16 +32,20 @@ export async function logError(message: string, component?: pulumi.Resource): Pr
     await send({ severity: "error", text: maskArguments(message, secrets), mark: { refused: 1 } }, component);
 }
 
+const getQueue = oncePerRun(() => ({ last: Promise.resolve() }));
+
 /**
- * The SDK has one queue of messages for the whole process, in which each waits for its resource's URN. After a refusal
- * that URN may never come, and every later run of an inline program would hang. So those wait outside the queue.
+ * The SDK has one queue of messages for the whole process, in which each waits for its resource's URN. A refusal ends
+ * the run: that URN then never comes, and the SDK prints an error for each message in its queue. So they wait outside it.
  */
 function log(entry: LogEntry, component: pulumi.Resource): void {
+    const queue = getQueue();
     keepRunning(async () => {
         const text = maskArguments(entry.text, await listResolvedSecrets(component));
-        const deliver = () => send({ ...entry, text }, component);
-        const waitsOutside = isInlineProgram() && pulumi.runtime.getEngine() !== undefined;
-        await (waitsOutside ? resolveUrn(component.urn).then(deliver) : deliver()).catch(() => undefined);
+        const deliver = () => send({ ...entry, text }, component).catch(() => undefined);
+        if (pulumi.runtime.getEngine() === undefined) return deliver();
+        await resolveUrn(component.urn);
+        return (queue.last = queue.last.then(deliver));
     });
 }
 

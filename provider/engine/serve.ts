@@ -177,8 +177,9 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const inputs = failures.length > 0 ? result.inputs : stabilizeInputs(type.schema, result.inputs);
             if (!hasUnknown(declaredInputs))
                 declared.add(type.token, { inputs: declaredInputs, last: lastInputs });
-            // A component marks its own refusals: its Refusal resource also reports other errors.
-            if (failures.length > 0 && type.token !== "shared:Refusal") markRefusal();
+            // A component's Refusal also reports other errors, so its hint says which this is.
+            const isRefused = type.token !== "shared:Refusal" || givenInputs[HINTS_INPUT] === true;
+            if (failures.length > 0 && isRefused) markRefusal();
             if (note !== undefined) log(note);
             if (warning !== undefined && !declared.warnings.has(canonicalJson(warning))) {
                 declared.warnings.add(canonicalJson(warning));

@@ -16,7 +16,7 @@ import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
-import { isRefusalEvent, findAccessTables, findWarnings, readMark } from "./output/messages";
+import { isRefusalEvent, findAccessTables, findWarnings } from "./output/messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
 import { LIMITS } from "../../provider/shared/input/limits";
@@ -135,14 +135,11 @@ export async function runAccount(
                 errors.push(describeViolation(event.policyEvent));
             else if (event.policyEvent) warn(describeViolation(event.policyEvent));
             if (isRefusalEvent(event)) refusals.push(event);
-            // After an update that did not finish, a component refuses the next one unless it has a refresh.
-            if (operation === "up" && readMark(event)?.needsRefresh !== undefined) runOptions.refresh = true;
             options.onProgress?.(resourcesDone);
         };
 
         const runOptions = {
             color: "never" as const,
-            refresh: false,
             signal,
             onEvent,
             configFile,
@@ -150,18 +147,13 @@ export async function runAccount(
             policyPackConfigs,
         };
         // The Automation API's `up` skips the preview, and would be refused only after it has written a managed policy.
-        const preview = async (): Promise<void> => {
-            const [noteCount, { refresh }] = [notes.length, runOptions];
+        if (operation === "up") {
+            const noteCount = notes.length;
             signal.throwIfAborted();
-            // The verdict of a preview that turns out to need a refresh does not count.
-            await stack.preview(runOptions).catch((error: unknown) => {
-                if (runOptions.refresh === refresh) throw error;
-            });
+            await stack.preview(runOptions);
             inlineProgram?.close();
             [notes.length, errors.length, refusals.length, resourcesDone, changes] = [noteCount, 0, 0, 0, {}];
-            if (runOptions.refresh !== refresh) await preview();
-        };
-        if (operation === "up") await preview();
+        }
         signal.throwIfAborted();
         if (operation === "destroy") await liftDefaultProtection(runPulumi);
         await stack[operation](runOptions);

@@ -20,6 +20,7 @@ import { createClusterSchema } from "./schema";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { inform, warn } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
+import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 
 /**
@@ -57,7 +58,7 @@ export class HsmCluster extends GateComponent {
 
     /** @throws PortcullisError InvalidInput with every problem in the arguments, each with its remedy */
     constructor(name: string, args: HsmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-        super({ type: "portcullis:index:HsmCluster" }, name, opts);
+        super({ type: "portcullis:index:HsmCluster", services: { aws: lookUpInAws } }, name, opts);
         const now = new Date();
         const settings = this.parseArgs(args, createClusterSchema(name, now, args));
         const plan = planCluster(name, settings, now);

@@ -4,10 +4,8 @@
  */
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
-import { hasRealEngine } from "../../../provider/engine/classes/engine";
-import { lookUpIsRefreshed } from "../../../provider/engine/classes/refusal";
+import { hasRealEngine, oncePerRun } from "../../../provider/engine/classes/engine";
 import { getProperty } from "../../../provider/engine/inputs";
-import { formatItems } from "../../../provider/shared/access/text";
 import { digestValues } from "./grant-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { DeployedChild } from "../state/find-deployment";
@@ -25,29 +23,22 @@ const REPLACING =
 const CANNOT_VANISH = /:(Invocation|Endpoint)$/;
 
 /** Hooks need names that are unique in the run, and components of different parents may share theirs. */
-let hookCount = 0;
-
-const watched = new WeakSet<pulumi.Resource>();
-
-export function isWatched(resource: pulumi.Resource): boolean {
-    return watched.has(resource);
-}
+const getHookCounts = oncePerRun(() => new Map<string, number>());
 
 export class GrantWrites {
     /** Undefined for a grant that is created. */
     readonly #before = new Map<Grant, Refreshed | undefined>();
     readonly #grants = new Map<string, Grant>();
     #hook: pulumi.ResourceHook | undefined;
-    /** Runs before the engine updates a grant, and stops it by rejecting. */
-    public beforeUpdate = (): Promise<void> => Promise.resolve();
+    /** Runs before the engine writes a grant, or plans to, and stops it by rejecting. */
+    public beforeWrite: ((grant: Grant) => Promise<void>) | undefined;
 
     /** Returns the grant's options with the hooks. */
     public watch(grant: Grant, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
-        watched.add(grant.resource);
         if (!hasRealEngine()) return opts;
         this.#grants.set(`${grant.type} ${grant.name}`, grant);
         this.#hook ??= new pulumi.ResourceHook(
-            `portcullis-${grant.name}-${(hookCount += 1)}`,
+            nameHook(grant.name),
             // In an inline program, the SDK calls a hook outside the program's context.
             AsyncResource.bind((args: pulumi.ResourceHookArgs) => this.#note(args)),
             { onDryRun: true },
@@ -63,6 +54,15 @@ export class GrantWrites {
     /** Mocks have no hooks, and no refresh that an update could be taken for. */
     public has(grant: Grant): boolean {
         return !hasRealEngine() || this.#before.has(grant);
+    }
+
+    public isCreated(grant: Grant): boolean {
+        return this.#before.has(grant) && this.#before.get(grant) === undefined;
+    }
+
+    /** Returns the outputs of a grant that the engine updates, as they were before that. */
+    public findRefreshed(grant: Grant): Refreshed["outputs"] | undefined {
+        return this.#before.get(grant)?.outputs;
     }
 
     public get isAny(): boolean {
@@ -84,26 +84,17 @@ export class GrantWrites {
         return changes.size === 0 ? children : children.flatMap((child) => changes.get(child) ?? child);
     }
 
-    /** Names what no hook gets as refreshed: a grant that is deleted, and a configuration that is replaced for no cause. */
-    public async listUnseen(
-        { name, parent }: { readonly name: string; readonly parent: pulumi.Resource },
-        children: readonly DeployedChild[],
-        dropped: readonly Pick<Grant, "suffix">[],
-    ): Promise<string[]> {
+    /** Names what no hook gets as refreshed: a configuration that is replaced for no cause. */
+    public async listUnseen(children: readonly DeployedChild[]): Promise<string[]> {
         const changes: string[] = [];
         for (const [grant, before] of this.#before) {
             const isReplaced = !before && grant.type.endsWith(":Endpoint") && findDeployed(grant, children);
             if (isReplaced && (await this.#isUncaused(grant, children)))
-                changes.push(`write ${grant.name} again`);
+                changes.push(
+                    `what it means to write ${grant.name} again, which may have changed by hand (\`pulumi refresh\` lets a preview without \`--refresh\` compare it)`,
+                );
         }
-        const names = dropped.map(({ suffix }) => `${name}-${suffix}`);
-        const isPreview = hasRealEngine() && pulumi.runtime.isDryRun();
-        if (isPreview && names[0] !== undefined && (await lookUpIsRefreshed(`${names[0]}:refreshed`, parent)))
-            changes.push(`delete ${formatItems(names)}`);
-        return changes.map(
-            (change) =>
-                `what it means to ${change}, which may have changed by hand (\`pulumi refresh\` lets a preview without \`--refresh\` compare it)`,
-        );
+        return changes;
     }
 
     async #note({ type, name, oldOutputs = {} }: pulumi.ResourceHookArgs): Promise<void> {
@@ -121,7 +112,7 @@ export class GrantWrites {
             grant,
             values.length === 0 ? undefined : { outputs, secretNames, secretPaths: secretNames },
         );
-        if (values.length > 0) await this.beforeUpdate();
+        await this.beforeWrite?.(grant);
     }
 
     /** The engine does not tell a creation from a replacement, so this asks whether the program gives no cause for one. */
@@ -141,6 +132,13 @@ export class GrantWrites {
         );
         return role === undefined || this.#isUncaused(role[0], children);
     }
+}
+
+/** The state has the name, so it must be the same in every run. */
+function nameHook(child: string): string {
+    const count = (getHookCounts().get(child) ?? 0) + 1;
+    getHookCounts().set(child, count);
+    return `portcullis-${child}-${count}`;
 }
 
 /** The SDK hands a hook none of the providers' own properties. */

@@ -1,14 +1,14 @@
 /** Holds a component's children back until no other resource of the stack would delete their objects (docs/adr/0081). */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { inspectOutput, transformLast } from "../../../provider/engine/classes/internals";
+import { transformLast } from "../../../provider/engine/classes/internals";
 import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
 import { heldByOthersError } from "../../../provider/engine/held-objects";
 import type { Holding } from "../../../provider/engine/state/stack-export";
 import { isDeferred } from "../arguments/type-guards";
 import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";
-import { foreseenValues } from "../output-dependencies";
+import { declaredInputs, foresee, foreseenValues } from "../output-dependencies";
 import { resolveInput, type Child } from "./holders";
 import { getIdentity } from "./objects";
 import { listSuspects, wouldDelete, type Scope } from "./suspects";
@@ -29,17 +29,8 @@ export function createOwnerCheck(
     let lookups = 0;
     const lookUp = (urns: string[]) => lookUpHoldings(`${context.name}:owners-${++lookups}`, urns, component);
 
-    /** Returns what an input will resolve to, if it only delays a value or repeats a sibling's input. */
-    const foresee = (input: unknown): unknown => {
-        if (!isDeferred(input)) return input;
-        if (foreseenValues.has(input)) return foresee(foreseenValues.get(input));
-        const [source] = pulumi.Output.isInstance(input) ? inspectOutput(input).resources() : [];
-        const props = Object.entries<unknown>(children.get(source)?.props ?? {});
-        const given = props.find(([key]) => source && Reflect.get(source, key) === input)?.[1];
-        return given === undefined ? input : foresee(given);
-    };
-
-    const identify = (child: Child): readonly unknown[] => listIdentifiers(child).map(foresee);
+    const identify = (child: Child): readonly unknown[] =>
+        listIdentifiers(child).map((input) => foresee(input));
 
     const readScope = async (): Promise<Scope> => {
         const deployed = await context.readChildren();
@@ -96,6 +87,7 @@ export function createOwnerCheck(
         transformLast(resource, (last) => {
             child = last;
             children.set(resource, child);
+            declaredInputs.set(resource, child);
             const { props, opts } = child;
             // Of the objects that are only read, the roles depend on the identity provider alone.
             if (opts.id !== undefined && !type.endsWith("Provider")) return undefined;

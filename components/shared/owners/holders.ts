@@ -1,13 +1,7 @@
 /** Looks up the resources that may hold a child's object: where they are, and whether the program keeps them. */
-import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { hasTestingMocks, oncePerRun } from "../../../provider/engine/classes/engine";
-import {
-    fetchResource,
-    getUrnEnd,
-    listDeclared,
-    mayHaveAlias,
-} from "../../../provider/engine/classes/internals";
+import { getUrnEnd, listDeclared, mayHaveAlias } from "../../../provider/engine/classes/internals";
 import { readStackState, type DeployedResource } from "../../../provider/engine/classes/stack-state";
 import { parseUrn } from "../../../provider/engine/engine-names";
 import type { Holding } from "../../../provider/engine/state/stack-export";
@@ -20,7 +14,6 @@ import { getIdentity, listKeys, listPolicyKeys } from "./objects";
 export type Child = pulumi.ResourceTransformationArgs & { readonly opts: pulumi.CustomResourceOptions };
 
 const ROOT_TYPE = "pulumi:pulumi:Stack$";
-const REGISTRATION_WAIT_MS = 10_000;
 const aws = createAwsLoader("This component");
 
 /** Indexes the deployed resources by their URNs and their objects' keys, and default providers by their type. */
@@ -77,12 +70,8 @@ export async function listUrns(
     return urns;
 }
 
-/** Returns whether the program keeps a resource. Without `mayWait`, one that is declared later is missed. */
-export async function isStillDeclared(
-    { resource, opts }: Child,
-    urn: string,
-    mayWait = true,
-): Promise<boolean> {
+/** Returns whether the program keeps a resource. Only those count that this process has declared by now. */
+export async function isStillDeclared({ resource, opts }: Child, urn: string): Promise<boolean> {
     const type = parseUrn(urn).types.replace(/.*\$/, "");
     const declared = listDeclared(resource, type).filter((each) => each !== resource);
     if (declared.some((each) => urn.endsWith(getUrnEnd(each).replace(ROOT_TYPE, "::")))) return true;
@@ -91,9 +80,6 @@ export async function isStillDeclared(
         const sourceUrn = await resolveUrn(source.urn);
         if (parseUrn(sourceUrn).types.endsWith(type) && !(await readIndex()).has(sourceUrn)) return true;
     }
-    // Only the engine knows what another process declares, and it never says that the program has ended.
-    const end = hasTestingMocks() || !mayWait ? 0 : Date.now() + REGISTRATION_WAIT_MS;
-    while (Date.now() < end) if (await fetchResource(urn).catch(() => sleep(100))) return true;
     return false;
 }
 

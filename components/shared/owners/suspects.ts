@@ -79,7 +79,8 @@ export async function listSuspects(scope: Scope, child: Child): Promise<readonly
     );
     const suspects = candidates.map(async (holder) => {
         const mayStay = isRead || policies.includes(holder);
-        return mayStay && (await isStillDeclared(child, holder.urn, false))
+        // The plugin does not see the program, so it has no evidence that a holder leaves.
+        return mayStay && (isPluginProcess() || (await isStillDeclared(child, holder.urn)))
             ? []
             : [{ child, holder, own, mayStay }];
     });
@@ -124,7 +125,7 @@ async function checkSecondHolders(
     const listDropped = async (candidates: readonly DeployedResource[]): Promise<[string, Holding][]> => {
         const dropped: [string, Holding][] = [];
         for (const holder of candidates.filter(({ urn }) => !ownNames.has(urn))) {
-            if (await isStillDeclared(child, holder.urn, false)) continue;
+            if (await isStillDeclared(child, holder.urn)) continue;
             const held = (await lookUp([holder.urn]))[holder.urn];
             if (held && (await wouldDelete({ child, holder, own, mayStay: true }, held)))
                 dropped.push([holder.urn, held]);

@@ -25,6 +25,8 @@ import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
 import { loadPulumiVault } from "./vault";
 import { checkVaultClaims } from "./vault-claims";
 import { warn } from "../../shared/warn";
+import { lookUpInAws } from "../../aws/look-up-grants";
+import { lookUpInVault } from "../../vault/ownership/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 
 /** The paths and the policy that users need to get certificates from Vault. */
@@ -68,7 +70,14 @@ export class SshCertificates extends GateComponent {
 
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshCertificatesArgs, opts?: pulumi.ComponentResourceOptions) {
-        super({ type: "portcullis:index:SshCertificates" }, name, opts);
+        super(
+            {
+                type: "portcullis:index:SshCertificates",
+                services: { aws: lookUpInAws, vault: lookUpInVault },
+            },
+            name,
+            opts,
+        );
         const parsed = this.parseArgs(args, createCertificatesSchema(name));
         const config = resolveCertificatesConfig(name, parsed);
         for (const warning of findExtensionWarnings(config.rules.extensions)) warn(warning, this);

@@ -28,6 +28,7 @@ import { checkFunctionNetwork } from "../function-network";
 import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { scheduleRotation } from "./triggers";
+import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 import { createRolePolicy } from "../../shared/iam/role";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
@@ -61,7 +62,7 @@ export class SshKeyRotation extends GateComponent {
 
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshKeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
-        super({ type: "portcullis:index:SshKeyRotation" }, name, opts);
+        super({ type: "portcullis:index:SshKeyRotation", services: { aws: lookUpInAws } }, name, opts);
         const parsed = this.parseArgs(args, createRotationSchema(name, args));
         const { vpc, readers, kmsKeyArn, alarms, keyOptions } = parsed;
         const config = resolveRotationConfig(parsed);

@@ -47,8 +47,8 @@ export class VaultReader {
     readonly #answers = new Map<string, Promise<unknown>>();
     #unreachable: Error | undefined;
 
-    constructor(component: pulumi.Resource) {
-        this.options = { parent: component };
+    constructor(component: pulumi.Resource | undefined, provider?: pulumi.ProviderResource) {
+        this.options = { parent: component, provider };
     }
 
     /** Finds the mount at a path, or one above or below it, beside which Vault would refuse to create it. */

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
-import { parseAttempt } from "../../../provider/shared/access/attempt";
+import { parseAttempt, type Attempt } from "../../../provider/shared/access/attempt";
 import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 import { RECORD_SUFFIX, type DeployedChild } from "../../shared/state/find-deployment";
 import type { Claim } from "../ownership/claims";
@@ -208,10 +208,14 @@ function claimRole(
     ];
 }
 
+export function readAttempt(children: readonly DeployedChild[]): Attempt | undefined {
+    const attempt = children.find((child) => child.type === ATTEMPT_TYPE && child.suffix === "attempt");
+    return parseAttempt(attempt?.outputs ?? {});
+}
+
 /** Whether an update that passed this check may have written the child, and ended before Pulumi stored it. */
 function wasAttempted(children: readonly DeployedChild[], suffix: string): boolean {
-    const attempt = children.find((child) => child.type === ATTEMPT_TYPE && child.suffix === "attempt");
-    const grants = parseAttempt(attempt?.outputs ?? {})?.grants;
+    const grants = readAttempt(children)?.grants;
     return grants?.includes(suffix) ?? children.every((child) => child.suffix !== RECORD_SUFFIX);
 }
 

@@ -2,11 +2,11 @@
  * Follows the `vault.Policy` resources of the stack that groups and roles name. Vault accepts the name of a policy that
  * does not exist, and then grants nothing.
  */
-import { setTimeout as sleep } from "node:timers/promises";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { mapEntries, readCondition, type Gate } from "../../../provider/shared/access/gate";
 import type { Context } from "../../shared/component";
-import { readRegisteredOutputs } from "../../shared/state/read-state";
+import { findDependencies } from "../../shared/output-dependencies";
+import { readRegistered, watchNeighbours } from "../../shared/state/stack-policies";
 import { warn } from "../../shared/warn";
 import { listKnown, type PlannedRole, type PlannedSettings } from "./planned";
 import { normalizePolicies, type AccessSettings } from "./settings";
@@ -15,26 +15,47 @@ import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/pol
 import { hideDeferred } from "../../shared/arguments/planned-values";
 import { quoteArgument } from "../../../provider/shared/text/naming";
 
-type PolicyContext = Pick<Context, "parent" | "readResources">;
+const POLICY_TYPE = "vault:index/policy:Policy";
 
-const POLL_MS = 100;
-/** The engine does not say when a program has declared everything, so a policy is awaited for this many polls. */
-const POLLS = { brief: 30, untilDeployed: 300 };
+/** Maps those of the names whose resource is deployed, and has another name in this run, to that name. */
+export type FindRenamed = (names: readonly string[]) => Promise<ReadonlyMap<string, string>>;
+
+/** Call it in the component's constructor. It only sees the policies that the component can wait for. */
+export function watchPolicies(
+    { parent, readResources }: Pick<Context, "parent" | "readResources">,
+    settings: AccessSettings,
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
+): FindRenamed {
+    const readNeighbours = watchNeighbours(parent, [POLICY_TYPE], dependsOn);
+    const readName = ({ outputs }: { readonly outputs: Readonly<Record<string, unknown>> }): string =>
+        String(outputs.name).toLowerCase();
+    return async (names) => {
+        const deployed = (await readResources(POLICY_TYPE)).filter((each) => names.includes(readName(each)));
+        if (deployed.length === 0) return new Map();
+        const sources = await readRegistered(await findDependencies(settings), [POLICY_TYPE]);
+        const registered = [...sources, ...(await readNeighbours())];
+        const pairs = deployed.flatMap((last) => {
+            const next = registered.find(
+                ({ urn, outputs }) => urn === last.urn && typeof outputs.name === "string",
+            );
+            return next && readName(next) !== readName(last)
+                ? [[readName(last), readName(next)] as const]
+                : [];
+        });
+        return new Map(pairs);
+    };
+}
 
 /** Renames a policy in today's entries if its resource is renamed along with them, which takes no right away. */
 export async function followRenamedPolicies(
-    context: PolicyContext,
+    findRenamed: FindRenamed,
     deployed: readonly Gate[],
     planned: readonly Gate[],
 ): Promise<readonly Gate[]> {
     const [before, after] = [listPolicies(deployed), listPolicies(planned)];
     if (after.every((name) => before.includes(name))) return deployed;
     const dropped = before.filter((name) => !after.includes(name));
-    const newNames = await lookUpNewNames(
-        context,
-        dropped,
-        pulumi.runtime.isDryRun() ? POLLS.brief : POLLS.untilDeployed,
-    );
+    const newNames = await findRenamed(dropped);
     return mapEntries(deployed, (entry) => {
         const name = newNames.get(readCondition(entry.conditions.policy) ?? "");
         if (name === undefined || !after.includes(name)) return entry;
@@ -42,50 +63,26 @@ export async function followRenamedPolicies(
     });
 }
 
-/** Warns about each policy that is named by a plain string, while its resource is renamed or removed. */
-export async function warnOfMissingPolicies(context: PolicyContext, settings: AccessSettings): Promise<void> {
+/** Warns about each policy that is named by a plain string, while its resource is renamed. */
+export async function warnOfMissingPolicies(
+    parent: pulumi.Resource,
+    findRenamed: FindRenamed,
+    settings: AccessSettings,
+): Promise<void> {
     // The cast is safe: `hideDeferred` keeps the shape, and only replaces inputs.
     const { people, clusters } = hideDeferred(settings) as PlannedSettings;
     const holders = [...(people?.groups ?? []), ...clusters.flatMap(({ roles }) => roles)];
     const names = normalizePolicies(holders.flatMap(({ policies }) => listKnown(policies)));
-    for (const [name, newName] of await lookUpNewNames(context, names, POLLS.brief)) {
-        // A deployment may take much longer to reach the policy than its preview.
-        if (newName === name || (newName === undefined && !pulumi.runtime.isDryRun())) continue;
-        const change =
-            newName === undefined ? "seems to be removed from the program, or moved" : "gets another name";
+    for (const name of (await findRenamed(names)).keys())
         warn(
-            `The stack's policy "${name}" ${change}, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
-            context.parent,
+            `The stack's policy "${name}" gets another name, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
+            parent,
         );
-    }
 }
 
 function listPolicies(gates: readonly Gate[]): readonly string[] {
     const entries = gates.flatMap((gate) => gate.entries);
     return entries.flatMap(({ conditions }) => readCondition(conditions.policy) ?? []);
-}
-
-/** Maps those names that are of a deployed resource to its name in this run, or to undefined if it does not appear. */
-async function lookUpNewNames(
-    { readResources }: PolicyContext,
-    names: readonly string[],
-    polls: number,
-): Promise<ReadonlyMap<string, string | undefined>> {
-    const lookups = (await readResources("vault:index/policy:Policy")).flatMap(({ urn, outputs }) => {
-        const name = String(outputs.name).toLowerCase();
-        return names.includes(name) ? awaitName(urn, polls).then((newName) => [name, newName] as const) : [];
-    });
-    return new Map(await Promise.all(lookups));
-}
-
-async function awaitName(urn: string, polls: number): Promise<string | undefined> {
-    for (let poll = 0; poll < polls; poll += 1) {
-        // The engine answers with an error until the resource is registered.
-        const name = (await readRegisteredOutputs(urn).catch(() => undefined))?.outputs.name;
-        if (typeof name === "string") return name.toLowerCase();
-        await sleep(POLL_MS);
-    }
-    return undefined;
 }
 
 /** Lists the arguments that grant the administrators' policy. */

@@ -12,6 +12,7 @@ import {
     listGroupClaims,
     listMethodClaims,
     listMethods,
+    readAttempt,
     type Existing,
 } from "./claims";
 import { listDeployedMounts } from "./deployed";
@@ -34,11 +35,16 @@ export async function planTakeover(
     // The casts are safe: only the settings' inputs can be unknown.
     const [planned, shown] = [all as PlannedSettings, nonSecret as PlannedSettings];
     const roles = await readResources("vault:jwt/authBackendRole:AuthBackendRole");
+    const children = await readChildren();
+    // A role that an unfinished update has created is nobody else's.
+    const created = (readAttempt(children)?.writes ?? []).flatMap((write) =>
+        write.created.map(({ values }) => values),
+    );
     const existing: Existing = {
         reader,
-        children: await readChildren(),
-        stackRoles: roles.map(
-            ({ outputs }) => `auth/${String(outputs.backend)}/role/${String(outputs.roleName).toLowerCase()}`,
+        children,
+        stackRoles: [...roles.map(({ outputs }) => outputs), ...created].map(
+            ({ backend, roleName }) => `auth/${String(backend)}/role/${String(roleName).toLowerCase()}`,
         ),
     };
     const methods = listMethods(planned);

@@ -25,8 +25,14 @@ import { resolveAccessSettings } from "./settings";
 import { explainPrerequisites } from "./prerequisites";
 import { planTakeover } from "./takeover";
 import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from "./workloads";
+import { lookUpInVault } from "../ownership/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
-import { assertPoliciesInNamespace, followRenamedPolicies, warnOfMissingPolicies } from "./stack-policies";
+import {
+    assertPoliciesInNamespace,
+    followRenamedPolicies,
+    warnOfMissingPolicies,
+    watchPolicies,
+} from "./stack-policies";
 import { accessSchema } from "./schema";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
 
@@ -44,7 +50,11 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
     public readonly namespace: pulumi.Output<string>;
 
     constructor(name: string, args: VaultAccessArgs<Workloads>, opts?: pulumi.ComponentResourceOptions) {
-        super({ type: "portcullis:index:VaultAccess" }, name, tieToCluster(args, opts));
+        super(
+            { type: "portcullis:index:VaultAccess", services: { vault: lookUpInVault } },
+            name,
+            tieToCluster(args, opts),
+        );
         const parsed = this.parseArgs<VaultAccessArgs, z.output<typeof accessSchema>>(args, accessSchema);
         loadVault("VaultAccess");
         const settings = resolveAccessSettings(parsed);
@@ -54,6 +64,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         for (const { label, caBundle, publicKeys } of clusters)
             if (publicKeys === undefined) warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
         const deployed = this.createChildContext(parsed);
+        const findRenamed = watchPolicies(deployed, settings, opts?.dependsOn);
         const reader = new VaultReader(this);
         const namespace = lookUpNamespace(this, reader, readLastUpdate(this)).path;
         const takeover = assertMountsKept(deployed, clusters).then(() =>
@@ -94,7 +105,11 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 const own = recorded ?? (lastRecorded ? readDeployedGates(name, children, lastRecorded) : []);
                 const found = describeGates(name, (await takeover).found, await namespace);
                 const gates = mergeGates(own, subtractGates(found, own));
-                return followRenamedPolicies(deployed, people ? alignPeople(gates, people) : gates, planned);
+                return followRenamedPolicies(
+                    findRenamed,
+                    people ? alignPeople(gates, people) : gates,
+                    planned,
+                );
             },
             // The cast is safe: a promise is never unknown.
             listRemovals: ({ removals }) => removals as Removal[],
@@ -129,7 +144,7 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             ...this.collectOutputs(),
             // Waiting here keeps the program running until the policies have been looked up.
             namespace: passed
-                .then(() => warnOfMissingPolicies(deployed, settings))
+                .then(() => warnOfMissingPolicies(this, findRenamed, settings))
                 .then(() => this.namespace),
         });
     }

@@ -24,6 +24,7 @@ import { isPlain } from "../../shared/arguments/plain-values";
 import { createClusterSchema, type ClusterSettings } from "./schema";
 import { createInputGate } from "../../shared/guard";
 import { warn } from "../../shared/warn";
+import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 import { createNodes, createNodeSupport, surveySite } from "./assemble";
 import { warnAboutCertificates } from "../../pki/certificate-warnings";
@@ -82,7 +83,7 @@ export class VaultCluster extends GateComponent {
         let findId: FindId | undefined = undefined;
         const isAdopting = isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined);
         const options = isAdopting ? withImports(opts, async (child) => findId?.(child)) : opts;
-        super({ type: "portcullis:index:VaultCluster" }, name, options);
+        super({ type: "portcullis:index:VaultCluster", services: { aws: lookUpInAws } }, name, options);
         // TLS files that are outputs are left to `TlsFilesCheck`, so that users' tests with mocks need no real ones.
         const tlsDate = isObject(args) && isPlain(args.tls) ? new Date() : undefined;
         const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));

@@ -28,6 +28,7 @@ import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { listUnwiseSettings } from "./warnings";
 import { inform, warn } from "../../shared/warn";
+import { lookUpInVault } from "../ownership/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 import { pkiSchema } from "./schema";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
@@ -87,7 +88,11 @@ export class VaultPki extends GateComponent {
         signIssuer?: SignIssuer,
         handIn?: string,
     ) {
-        super({ type: "portcullis:index:VaultPki" }, name, tieToCluster(args, opts));
+        super(
+            { type: "portcullis:index:VaultPki", services: { vault: lookUpInVault } },
+            name,
+            tieToCluster(args, opts),
+        );
         const parsed = this.parseArgs(args, pkiSchema);
         const { pkisecret } = loadVault();
         const settings = resolvePkiSettings(parsed);

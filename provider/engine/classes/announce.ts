@@ -32,8 +32,7 @@ function toJson(outputs: unknown = {}): string {
     return canonicalJson(JSON.parse(JSON.stringify(outputs, omit)));
 }
 
-export function announce(mark: Mark): void {
-    if (!hasRealEngine()) return;
+function announce(mark: Mark): void {
     const text = attachMark({ severity: "status", text: "", mark });
     pulumi.log.info(text, undefined, undefined, true).catch(() => undefined);
 }

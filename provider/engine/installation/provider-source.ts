@@ -28,12 +28,8 @@ export function providerSource(token: string, lookup: Lookup = "project"): strin
     if (lookup === "project or SDK") return `exports.handler = () => ${load(resolve(STARTS))};`;
     const paths = `${STARTS}.map((start) => ${JSON.stringify(lookup)}.reduce(${STEP}, start))`;
     const fail = `throw new Error(${JSON.stringify(NOT_FOUND)});`;
-    // These exist only in the state, so Pulumi may read and delete them after the library has been uninstalled.
-    const stubs: Record<string, string> = {
-        "shared:AccessRecord": `return { check() { ${fail} } };`,
-        "shared:LeftoverCheck": `return { check() { ${fail} }, delete(id, state) { if (state.spared) ${fail} } };`,
-    };
-    const whenMissing = stubs[token] ?? fail;
+    // A record exists only in the state, so Pulumi may read and delete it after the library has been uninstalled.
+    const whenMissing = token === "shared:AccessRecord" ? `return { check() { ${fail} } };` : fail;
     return [
         'exports.handler = () => { const fs = require("fs"), { createRequire } = require("module"); let file;',
         `try { file = ${resolve(paths)}; } catch { ${whenMissing} }`,

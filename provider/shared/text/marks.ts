@@ -3,14 +3,14 @@ import { formatTable, countRows, WARNING_KINDS, type Message } from "../access/r
 
 const FIELDS = [
     ...WARNING_KINDS,
-    ...(["refused", "transient", "running", "sameOutputs", "needsRefresh"] as const),
+    ...(["refused", "transient", "running", "sameOutputs"] as const),
     ...(["lines", "rows", "losses", "gains", "account"] as const),
 ];
 
 /**
  * A field that is absent is 0. Above a table: its length in `lines`, how many of them are `rows` with a sign, and which
- * one names the `account`. By itself: that the package is `running` or has `refused`, that the stack keeps the `sameOutputs`, or that
- * the update `needsRefresh`. After an error: that it is `transient`, so a retry may help.
+ * one names the `account`. By itself: that the package is `running` or has `refused`, or that the stack keeps the
+ * `sameOutputs`. After an error: that it is `transient`, so a retry may help.
  */
 export type Mark = Readonly<Partial<Record<(typeof FIELDS)[number], number>>>;
 
