@@ -44,10 +44,13 @@ export async function examineGrant(grant: Grant, last: LastUpdate, writes: Grant
     const deciding = ACCESS_PROPERTIES.filter((key) => inputs[key] !== undefined);
     const isKept = (key: string): boolean => before !== undefined && actual[key] === digestValue(before[key]);
     const isStale = (key: string): boolean =>
-        changed.includes(key)
-            ? actual[key] === known?.values[key]
-            : // The program has gone back, and the grant still has what an unfinished update wrote.
-              pending?.properties.includes(key) === true && actual[key] !== known?.values[key];
+        known?.inputs !== undefined &&
+        isKept(key) &&
+        lacksChange(
+            { input: inputs[key], actual: actual[key], last: known.values[key] },
+            changed.includes(key),
+            pending?.properties.includes(key) === true,
+        );
     // A program cannot tell `refresh --run-program` from an update, so drift must not pass for the new value.
     const values = mapValues(actual, (value, key) =>
         isWritten || changed.includes(key) || value === inputs[key] ? value : (known?.values[key] ?? value),
@@ -61,9 +64,7 @@ export async function examineGrant(grant: Grant, last: LastUpdate, writes: Grant
         outputs,
         isMissing: false,
         isRewritten: before !== undefined && !deciding.every(isKept),
-        stale: deciding.filter(
-            (key) => known?.inputs && actual[key] !== inputs[key] && isKept(key) && isStale(key),
-        ),
+        stale: deciding.filter(isStale),
         digest: {
             type: grant.type,
             suffix: grant.suffix,
@@ -72,6 +73,19 @@ export async function examineGrant(grant: Grant, last: LastUpdate, writes: Grant
             ignored,
         },
     };
+}
+
+/**
+ * Tells from a property's digests whether the program's change has not reached it. A transform makes it differ from its
+ * input for good, so only a change of the input counts.
+ * @param wasPending whether an unfinished update was writing it, from which the program may have gone back
+ */
+export function lacksChange(
+    { input, actual, last }: Readonly<Record<"input" | "actual" | "last", string | undefined>>,
+    hasChanged: boolean,
+    wasPending: boolean,
+): boolean {
+    return actual !== input && (hasChanged ? actual === last : wasPending && actual !== last);
 }
 
 /** Undefined for a grant that has failed, which the engine does not know. It skips the record then. */

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { IAM } from "@aws-sdk/client-iam";
 import { Policy } from "@pulumi/aws/iam/policy";
 import { after, before, describe, it } from "mocha";
@@ -21,6 +20,7 @@ import { foundOrSkip } from "../../support/shared/skip";
 
 const GAIN = /\+ role \w+.*kms:Decrypt/;
 const MOVE = /~ role \w+: refs\/heads\/master → refs\/heads\/main/;
+const WRITTEN = /lock out everybody\. Pulumi may already have changed\s+the\s+policy/;
 const TYPO = /"mian" looks like a typo/;
 
 describe("a managed policy that the stack declares", function () {
@@ -37,7 +37,7 @@ describe("a managed policy that the stack declares", function () {
     // It is not set if the suite is skipped.
     after(() => (awsMock as AwsMock | undefined)?.end());
 
-    it("is read in TypeScript, unlike one that `get` reads", async () => {
+    it("is read in TypeScript, like one that `get` reads", async () => {
         const toDocument = (Effect: string, Action: string): string =>
             JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect, Action, Resource: "*" }] });
         const owner = await open(
@@ -47,11 +47,9 @@ describe("a managed policy that the stack declares", function () {
         );
         const shared = String((await owner.up()).outputs.arn?.value);
         const declare =
-            (effect: string, action: string, branch = "master", boundary?: string, name = "ci") =>
-            async () => {
-                const own = new Policy("ci", { name, policy: toDocument(effect, action) }).arn;
-                // Pulumi gets the policy before the component exists.
-                await sleep(2_000);
+            (effect: string, action: string, branch = "master", boundary?: string) =>
+            () => {
+                const own = new Policy("ci", { name: "ci", policy: toDocument(effect, action) }).arn;
                 const managedPolicies = { own, shared: Policy.get("shared", shared).arn };
                 new FederatedCredentials("ci", {
                     oidc: { issuer: "https://ci.example.org", clientIds: ["aws"] },
@@ -60,30 +58,25 @@ describe("a managed policy that the stack declares", function () {
                         ci: { subjects: [`repo:example/shop:ref:refs/heads/${branch}`], managedPolicies },
                     },
                 });
+                return Promise.resolve();
             };
         const stack = await open(declare("Allow", "s3:GetObject"), { awsMock });
         const first = (await stack.up()).stdout;
-        assert.ok(first.includes("s3:GetObject") && first.includes(shared) && !first.includes("sqs:"), first);
+        assert.ok(
+            first.includes("s3:GetObject") && first.includes("sqs:*") && !first.includes("Refusal"),
+            first,
+        );
         assert.doesNotMatch((await stack.preview({ expectNoChanges: true })).stdout, /Who gets in/);
         assert.match((await stack.preview({ program: declare("Allow", "kms:Decrypt") })).stdout, GAIN);
         const bounded = declare("Allow", "s3:GetObject", "master", toDocument("Deny", "*"));
-        for (const program of [declare("Deny", "*"), bounded])
-            assert.match((await failureOf(stack.up({ program }))).message, /lock out everybody/);
+        const denied = declare("Deny", "*");
+        assert.match((await failureOf(stack.preview({ program: denied }))).message, /lock out everybody/);
+        assert.match((await failureOf(stack.up({ program: bounded }))).message, /lock out everybody/);
         const credentials = { accessKeyId: "mock", secretAccessKey: "mock" };
         const iam = new IAM({ endpoint: awsMock.url, region: "us-east-1", credentials });
-        const { Versions } = await iam.listPolicyVersions({ PolicyArn: shared.replace(/\/.*/, "/ci") });
-        const { Role } = await iam.getRole({ RoleName: "ci" });
-        assert.deepEqual([Versions?.length, Role?.PermissionsBoundary], [1, undefined]);
-        const start = awsMock.calls.length;
-        const renamed = declare("Allow", "s3:GetObject", "main", undefined, "renamed");
-        assert.match((await stack.up({ program: renamed })).stdout, MOVE);
-        const writes = ["CreatePolicy", "AttachRolePolicy", "DetachRolePolicy", "DeletePolicy"];
-        const actions = awsMock.calls.slice(start).map(({ action }) => action);
-        assert.deepEqual(
-            actions.filter((action) => writes.includes(action)),
-            // The refused update has left its boundary.
-            [...writes, "DeletePolicy"],
-        );
+        assert.equal((await iam.getRole({ RoleName: "ci" })).Role?.PermissionsBoundary, undefined);
+        assert.match((await failureOf(stack.up({ program: denied }))).message, WRITTEN);
+        assert.match((await stack.up({ program: declare("Allow", "s3:GetObject", "main") })).stdout, MOVE);
     });
 
     it("is read in Python", async function () {
@@ -107,6 +100,7 @@ describe("a managed policy that the stack declares", function () {
             await run("up");
             project.edit("__main__.py", '"Allow"', '"Deny"');
             await assert.rejects(run("preview"), /lock out everybody\. Nothing was changed/);
+            await assert.rejects(run("up"), WRITTEN);
         } finally {
             await project.close();
         }

@@ -159,21 +159,9 @@ describe("Pulumi's commands and options", function () {
 
     it("`ignoreChanges` keeps the change unfinished until it is removed", async () => {
         const options = transform("sso-admin", { ignoreChanges: ["assumeRolePolicy"] });
-        await up({ options }, { refresh: true });
+        await up({ options });
         await assertLeaver(true);
         await up();
-        await assertLeaver(false);
-    });
-
-    it("A failed write is not taken for a finished one", async () => {
-        await up({ leaver: true });
-        calls.reset({ name: "UpdateAssumeRolePolicy admin" });
-        await assertRefused(up(), /Denied by the test/);
-        calls.reset();
-        await assertRefused(up(), /"sso" did not finish.*pulumi up --refresh/);
-        await assertLeaver(true);
-        await preview({}, { refresh: true });
-        await up({}, { refresh: true });
         await assertLeaver(false);
     });
 
@@ -201,7 +189,7 @@ describe("Pulumi's commands and options", function () {
         assert.ok(calls.hasStruck, calls.names.join());
         assert.doesNotMatch(message, /stops before|loses access/);
         calls.reset();
-        await up({}, { refresh: true });
+        await up();
     });
 
     it("`--replace` of a grant is refused, with or without `--target`", async () => {
@@ -213,8 +201,8 @@ describe("Pulumi's commands and options", function () {
         calls.reset({ name: "AttachRolePolicy arn:aws:iam::aws:policy/SecurityAudit admin" });
         await assertRefused(up({}, { replace: ["**::sso-admin-audit"] }), /Denied by the test/);
         calls.reset();
-        await preview({}, { refresh: true });
-        await up({}, { refresh: true });
+        await preview();
+        await up();
         assert.match(await read("ListAttachedRolePolicies", "admin"), /SecurityAudit/);
     });
 

@@ -1,99 +1,190 @@
-/** After an update that failed or was killed, the next one needs a refresh, whatever has changed. Others need none. */
+/** After a write of access has failed or was cut short, the service decides. All other runs are without checkpoints. */
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
-import { rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { IAM } from "@aws-sdk/client-iam";
 import * as pulumi from "@pulumi/pulumi";
 import { Provider } from "@pulumi/vault/provider";
 import { after, before, describe, it } from "mocha";
-import { assessStack } from "../../../cli/status/assess";
-import { parseStateDetails } from "../../../provider/engine/state/exported-state";
+import { FederatedCredentials, type FederatedRoleArgs } from "../../../sdk/aws";
 import { VaultPki } from "../../../sdk/vault";
-import type { UpOptions } from "../../../tools/pulumi/engine";
+import type { EngineStack, UpOptions } from "../../../tools/pulumi/engine";
+import { openAws } from "../../support/failed-updates/aws-gates";
 import { WatchedCalls } from "../../support/failed-updates/calls";
+import {
+    findPrintedCommand,
+    runPrintedCommand,
+    WITHOUT_CHECKPOINTS,
+} from "../../support/failed-updates/suite";
 import { openProxiedVault } from "../../support/failed-updates/vault-gates";
 import { OPENING } from "../../support/shared/deployment";
-import { setEnvironment } from "../../support/shared/environment";
+import { failureOf } from "../../support/shared/secrets";
 
-const ROLE = "auth/approle/role/cert-manager";
-const COMMAND = /`pulumi up --refresh --yes --stack test`/;
-const REFUSAL = new RegExp(`"pki" did not finish[^]*${COMMAND.source}`);
-
-describe("an update that did not finish", function () {
-    this.timeout(600_000);
-    const calls = new WatchedCalls();
-    const closers: (() => unknown)[] = [];
-    let vault: Awaited<ReturnType<typeof openProxiedVault>>;
-
-    const declare =
-        (tokenTtl: string, network = "127.0.0.0/24") =>
-        () => {
-            const address = vault.proxied.server.url;
-            const provider = new Provider("vault", { address, token: pulumi.secret(vault.proxied.token) });
-            const names = { commonName: "Issuer", organization: "Example", country: "FR" };
-            const certManager = { boundCidrs: [network], tokenTtl };
-            new VaultPki(
-                "pki",
-                { address, ...names, domains: ["example.org"], certManager },
-                { providers: [provider] },
-            );
-            return Promise.resolve();
-        };
-    const up = (tokenTtl: string, options: UpOptions = {}) =>
-        vault.stack.up({ program: declare(tokenTtl), outputs: false, ...options });
-    const readTtl = async () => (await vault.api.call("GET", ROLE)).data.token_ttl;
-
-    before(async function () {
-        this.timeout(OPENING);
-        vault = await openProxiedVault({ calls, hook: this, onEnd: (close) => void closers.push(close) });
-        await up("1h", { target: ["**::vault"] });
-        await up("1h");
-    });
+function useCalls() {
+    const [calls, closers] = [new WatchedCalls(), new Array<() => unknown>()];
     after(async () => {
         for (const close of closers.reverse()) await close();
     });
+    calls.listLockedOut = () => Promise.resolve([]);
+    return { calls, onEnd: (close: () => unknown) => void closers.push(close) };
+}
 
-    it("is not seen in a refresh, a refused lock-out or a refused destroy, and a saved plan holds", async () => {
-        await vault.stack.refresh({ expectNoChanges: true });
-        await assert.rejects(up("1h", { program: declare("1h", "192.0.2.0/24") }), /lock out/);
-        await assert.rejects(vault.stack.destroy(), /protected/);
-        const plan = join(tmpdir(), `portcullis-plan-${randomUUID()}.json`);
-        closers.push(() => rm(plan, { force: true }));
-        await vault.stack.preview({ program: declare("2h"), plan });
-        await up("2h", { plan });
-        assert.equal(await readTtl(), 7_200);
+const run = (stack: EngineStack, declare: () => unknown, options: UpOptions = {}) =>
+    stack.up({
+        program: () => Promise.resolve(void declare()),
+        outputs: false,
+        environment: WITHOUT_CHECKPOINTS,
+        ...options,
     });
 
-    it("is retried with a refresh after a failed write, which the provider has stored", async () => {
+/** Kills the engine once the service has carried out the write. */
+async function kill(stack: EngineStack, calls: WatchedCalls, name: string, declare: () => unknown) {
+    calls.reset({ name, kill: () => void stack.kill() });
+    await assert.rejects(run(stack, declare, { environment: {} }), /killed/);
+    calls.reset();
+    await stack.cancel();
+}
+
+async function readCommand(stopped: Promise<unknown>): Promise<string> {
+    const { message } = await failureOf(stopped);
+    assert.doesNotMatch(message, /Who gets in/);
+    return findPrintedCommand(message) ?? assert.fail(message);
+}
+
+describe("an unfinished update of Vault", function () {
+    this.timeout(OPENING);
+    const ROLE = "auth/approle/role/cert-manager";
+    const { calls, onEnd } = useCalls();
+    let vault: Awaited<ReturnType<typeof openProxiedVault>>;
+
+    const declare = (tokenTtl: string) => () => {
+        const address = vault.proxied.server.url;
+        const provider = new Provider("vault", { address, token: pulumi.secret(vault.proxied.token) });
+        const names = { commonName: "Issuer", organization: "Example", country: "FR" };
+        const certManager = { boundCidrs: ["127.0.0.0/24"], tokenTtl };
+        new VaultPki(
+            "pki",
+            { address, ...names, domains: ["example.org"], certManager },
+            { providers: [provider] },
+        );
+    };
+    const up = (tokenTtl: string, options?: UpOptions) => run(vault.stack, declare(tokenTtl), options);
+    const readTtl = async () => (await vault.api.call("GET", ROLE)).data.token_ttl;
+
+    before(async function () {
+        vault = await openProxiedVault({ calls, hook: this, onEnd });
+        await up("1h");
+    });
+
+    it("stops the retry of a failed write that the provider has stored, until the printed command has run", async () => {
         calls.reset({ name: `PUT ${ROLE}` });
-        await assert.rejects(up("10m", { continueOnError: true }), /Code: 403/);
+        await assert.rejects(up("10m"), /Code: 403/);
         calls.reset();
-        await assert.rejects(up("10m"), REFUSAL);
-        await up("10m", { refresh: true });
+        await readCommand(up("10m"));
+        const command = await readCommand(up("10m"));
+        assert.match(command, /^pulumi refresh --yes --stack test --target '[^']+::pki-cert-manager'$/);
+        await runPrintedCommand(vault, command);
+        await up("10m");
         assert.equal(await readTtl(), 600);
     });
 
-    it("is reverted with a refresh after a kill, however often it is refused", async () => {
-        calls.reset({ name: `PUT ${ROLE}`, kill: () => void vault.stack.kill() });
-        await assert.rejects(up("30d"), /killed/);
+    it("stops the revert of a write that was cut short, unless the run has a refresh", async () => {
+        await kill(vault.stack, calls, `PUT ${ROLE}`, declare("30d"));
         assert.equal(await readTtl(), 2_592_000);
-        calls.reset();
-        await vault.stack.cancel();
-        const details = parseStateDetails(JSON.stringify(await vault.stack.exportState()), "the export");
-        const { findings } = assessStack(details, { now: new Date(), until: new Date() });
-        assert.match(findings.find(({ component }) => component === "pki")?.remedy ?? "", COMMAND);
-        await assert.rejects(up("10m"), REFUSAL);
-        await assert.rejects(up("10m", { refresh: true, target: ["**::pki-access"] }), REFUSAL);
-        assert.deepEqual(calls.names, []);
-        // An earlier run's refresh may have missed the role, as this one does.
-        await vault.stack.refresh({ target: ["**::pki:start-1"] });
-        await assert.rejects(up("10m"), REFUSAL);
-        const restore = setEnvironment({ PORTCULLIS_WITHOUT_STATE: "1" });
-        await up("10m").finally(restore);
-        await assert.rejects(up("10m"), REFUSAL);
-        await up("10m", { refresh: true });
+        await readCommand(up("10m"));
+        await up("10m", { refresh: true, runProgram: true });
         assert.equal(await readTtl(), 600);
         await up("10m", { expectNoChanges: true });
+    });
+});
+
+describe("an unfinished update of AWS", function () {
+    this.timeout(OPENING);
+    const { calls, onEnd } = useCalls();
+    let gate: Awaited<ReturnType<typeof openAws>>;
+    let iam: IAM;
+
+    const allow = (Action: string) =>
+        JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
+    const declare =
+        (action = "s3:*", more: Record<string, FederatedRoleArgs> = {}) =>
+        () =>
+            new FederatedCredentials("sso", {
+                oidc: { issuer: "https://sso.example.org", clientIds: ["main"] },
+                roles: {
+                    ci: { subjects: ["ada"], inlinePolicies: { work: pulumi.output(allow(action)) } },
+                    ops: { subjects: ["bob"], inlinePolicies: { work: allow("ec2:*") } },
+                    ...more,
+                },
+            });
+    const up = (program = declare(), options?: UpOptions) => run(gate.stack, program, options);
+    const readPolicy = async (RoleName: string) =>
+        decodeURIComponent((await iam.getRolePolicy({ RoleName, PolicyName: "work" })).PolicyDocument ?? "");
+    const readResources = async () =>
+        ((await gate.stack.exportState()).deployment as { resources: unknown[] }).resources.map((each) =>
+            JSON.stringify(each, (key, value: unknown) =>
+                /^(ciphertext|stackTrace)$/.test(key) ? undefined : value,
+            ),
+        );
+
+    before(async function () {
+        gate = await openAws({ calls, hook: this, onEnd });
+        const credentials = { accessKeyId: "mock", secretAccessKey: "mock" };
+        iam = new IAM({ endpoint: gate.aws.url, region: "us-east-1", credentials });
+        await up();
+    });
+
+    it("is not seen in an unchanged update, which stores and prints nothing of the component's", async () => {
+        const before = await readResources();
+        assert.doesNotMatch((await up()).stdout, /Refusal|AccessRecord|Who gets in/);
+        assert.deepEqual((await readResources()).sort(), before.sort());
+    });
+
+    it("touches only the policy whose write has failed, and keeps another's change by hand", async () => {
+        await iam.putRolePolicy({ RoleName: "ops", PolicyName: "work", PolicyDocument: allow("rds:*") });
+        calls.reset({ name: "PutRolePolicy ci work" });
+        await assert.rejects(up(declare("s3:Get*")), /Denied by the test/);
+        calls.reset();
+        const program = () => Promise.resolve(void declare("s3:Get*")());
+        const command = await readCommand(gate.stack.preview({ program }));
+        assert.match(command, /^pulumi refresh --yes --stack prod --target '[^']+::sso-ci-work-policy'$/);
+        await runPrintedCommand(gate, command);
+        await up(declare("s3:Get*"));
+        assert.match(await readPolicy("ci"), /s3:Get\*/);
+        assert.match(await readPolicy("ops"), /rds:/);
+    });
+
+    it("repeats a write that was cut short without a word", async () => {
+        await kill(gate.stack, calls, "PutRolePolicy ci work", declare());
+        assert.doesNotMatch((await up()).stdout, /lookup|cut short|finish/);
+    });
+
+    it("names a role whose creation was cut short, in the retry and in the revert", async () => {
+        const added = declare("s3:*", { audit: { subjects: ["eve"] } });
+        await kill(gate.stack, calls, "CreateRole audit", added);
+        const command = await readCommand(up(added));
+        assert.deepEqual(
+            [command, await readCommand(up())],
+            ["aws iam delete-role --role-name audit", command],
+        );
+        await runPrintedCommand(gate, command);
+        assert.doesNotMatch((await up()).stdout, /Who gets in/);
+    });
+
+    it("leaves a role alone that was there before, even if it is the same", async () => {
+        const { Role } = await iam.getRole({ RoleName: "ops" });
+        const AssumeRolePolicyDocument = decodeURIComponent(Role?.AssumeRolePolicyDocument ?? "");
+        await iam.createRole({ RoleName: "taken", AssumeRolePolicyDocument });
+        await assert.rejects(up(declare("s3:*", { taken: { subjects: ["bob"] } })), /EntityAlreadyExists/);
+        assert.doesNotMatch((await up(declare("s3:*", { free: { subjects: ["bob"] } }))).stdout, /taken/);
+    });
+
+    it("leaves a valid state if `--exclude` names a new child", async () => {
+        const inlinePolicies = { work: allow("ec2:*"), more: allow("sqs:*") };
+        const program = declare("s3:*", {
+            ops: { subjects: ["bob"], inlinePolicies },
+            free: { subjects: ["bob"] },
+        });
+        const exclude = ["**::sso-ops-more-policy"];
+        await assert.rejects(up(program, { exclude }), /leaves out the change of sso-ops-more-policy/);
+        await up(program);
     });
 });

@@ -47,6 +47,25 @@ export function listMissing(checks: Readonly<Record<string, boolean>>): string[]
 
 const MAX_REMEDIES = 4;
 
+/** As on Pulumi Cloud, a run sees nothing of what it has stored. A run that is killed needs its checkpoints. */
+export const WITHOUT_CHECKPOINTS = { PULUMI_SKIP_CHECKPOINTS: "true" };
+
+/** Returns the command that an error prints if the service disagrees with the state. */
+export function findPrintedCommand(error: string): string | undefined {
+    return /and then repeat the update:\n +(.+)/.exec(error)?.[1];
+}
+
+export async function runPrintedCommand(
+    { stack, shellEnvironment }: Pick<RunningGate<string>, "stack" | "shellEnvironment">,
+    command: string,
+): Promise<void> {
+    for (const part of command.split(" && ")) {
+        const [program, ...args] = (part.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
+        if (program === "pulumi") await stack.command(args);
+        else await promisify(exec)(part, { env: shellEnvironment });
+    }
+}
+
 /** Runs programs as a user does who follows the printed steps. */
 class Operator {
     /** The value of `allowLockout` that was last printed for each program. */
@@ -62,35 +81,21 @@ class Operator {
         const allowLockout = this.#confirmations.get(change);
         const program = this.buildProgram(change, allowLockout);
         const error = await this.gate.stack
-            .up({ ...options, program, outputs: false })
+            .up({ environment: WITHOUT_CHECKPOINTS, ...options, program, outputs: false })
             .then(() => "", String);
         await this.calls.settle();
         assert.deepEqual(this.calls.lockouts.splice(0), [], error);
         if (remedies === MAX_REMEDIES) return error;
-        if (error.includes("--clear-pending-creates")) {
-            await this.deleteLeftovers(error);
+        const command = findPrintedCommand(error);
+        if (command !== undefined) {
+            await runPrintedCommand(this.gate, command);
             return this.tryUp(change, options, remedies + 1);
-        }
-        if (error.includes("pulumi up --refresh") && options.refresh !== true) {
-            await repairState(this.gate.stack);
-            return this.tryUp(change, { ...options, refresh: true }, remedies + 1);
         }
         const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];
         if (printed === undefined || printed === allowLockout || this.calls.hasStruck) return error;
         await repairState(this.gate.stack);
         this.#confirmations.set(change, printed);
         return this.tryUp(change, options, remedies + 1);
-    }
-
-    /** Runs the printed commands. An object is not found if the engine died before it had sent the call. */
-    private async deleteLeftovers(error: string): Promise<void> {
-        const commands = new Set(error.match(/(?<=^ +)(\(export|for id in|aws|bao) .*/gm));
-        assert.notEqual(commands.size, 0, error);
-        for (const command of commands)
-            await promisify(exec)(command, { env: this.gate.shellEnvironment }).catch((failure: unknown) => {
-                assert.match(String(failure), /NoSuchEntity|NotFound/);
-            });
-        await this.gate.stack.refresh({ clearPendingCreates: true });
     }
 
     buildProgram(change: string | undefined, allowLockout?: string): () => Promise<void> {
@@ -110,7 +115,7 @@ class Operator {
     async interrupt(change: string | undefined, fault: Fault, options: UpOptions = {}): Promise<string> {
         const { stack } = this.gate;
         this.calls.reset(fault);
-        const error = await this.tryUp(change, options);
+        const error = await this.tryUp(change, { ...options, ...(fault.kill && { environment: {} }) });
         // Pulumi does not delete a target on which an untargeted resource depends.
         assert.ok(
             this.calls.hasStruck ||

@@ -1,7 +1,7 @@
 /** `portcullis status` asks for attention while Pulumi has yet to delete what a change has replaced. */
 import { expect, test } from "@jest/globals";
 import { findUnfinishedComponents } from "../../../../cli/status/unfinished";
-import { findUnsettledGates, reportUnsettled } from "../../../../cli/status/unsettled";
+import { findUnsettledGates } from "../../../../cli/status/unsettled";
 import { ATTEMPT_TYPE } from "../../../../provider/engine/engine-names";
 import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 
@@ -35,14 +35,3 @@ test.each([true, false])(
         expect(findUnsettledGates(details).has(parent)).toBe(isLeft);
     },
 );
-
-test.each([
-    [["start", "end"], []],
-    [["start"], [{ state: "attention", remedy: expect.stringContaining("pulumi up --refresh") }]],
-])("a component without a gate has the progress entries %j", (kinds, findings) => {
-    const entries = kinds.map((kind) => ({
-        type: "portcullis:shared:Refusal",
-        outputs: { progress: { kind, run: "a", pair: 1 } },
-    }));
-    expect(reportUnsettled(parse(...entries), new Map())).toMatchObject(findings);
-});

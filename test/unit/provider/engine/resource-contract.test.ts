@@ -58,9 +58,9 @@ const subjects: Readonly<Record<Created, Subject>> = {
         replacing: [],
     },
     "shared:LeftoverCheck": {
-        inputs: () => ({ stack: "organization/shop/prod", spared: ["a policy"] }),
+        inputs: () => ({ stack: "organization/shop/prod" }),
         outputs: () => ({}),
-        ignored: ["stack"],
+        ignored: [],
         replacing: [],
     },
     "outscale:Ca": {

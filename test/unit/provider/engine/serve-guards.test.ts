@@ -126,6 +126,8 @@ test("a Refusal fails whichever way the engine takes it", async () => {
     const inputs = { message: "Not this change." };
     expect((await provider.check({}, inputs)).failures[0]?.reason).toContain(inputs.message);
     await expect(provider.create(inputs)).rejects.toThrow(inputs.message);
-    await expect(provider.read("id", inputs)).rejects.toThrow(inputs.message);
+    await expect(provider.read("refused", inputs)).rejects.toThrow(inputs.message);
+    // Release 0.7.0 has left such reads in the state, which a refresh reads again.
+    await expect(provider.read("progress", inputs)).resolves.toMatchObject({ id: "progress" });
     await expect(provider.update("id", inputs, inputs)).rejects.toThrow(inputs.message);
 });

@@ -93,6 +93,12 @@ describe.each<[string, (document: Document) => void]>([
         },
     ],
     [
+        "`Policy.get`",
+        (policy) => {
+            attach(Policy.get("own", ARN, { arn: ARN, name: "own", policy }).arn);
+        },
+    ],
+    [
         "a transformation",
         (policy) => {
             attach(
@@ -131,23 +137,22 @@ describe.each<[string, (document: Document) => void]>([
     });
 });
 
-test("reads a deployed policy that a literal names, although it is declared after the component", async () => {
+test("calls a policy unknown that a literal names, and that is declared after the component", async () => {
     const declare = (document: string) => () => {
         attach(ARN);
         createPolicy(document);
     };
     const stack = await deploy(declare(READ));
-    expect(flatten(await stack.preview(declare(READ)))).toBe("");
+    await stack.update(declare(READ));
+    for (const document of [READ, WIDE]) {
+        const printed = flatten(await stack.preview(declare(document)));
+        expect(printed).toMatch(/Not known yet: whether this run changes the policy "own"/);
+        expect(printed).not.toMatch(/^[-+~] /m);
+    }
+    expect((await stack.preview(declare(READ))).changes).toEqual([]);
+    await stack.update(declare(WIDE));
     expect(flatten(await stack.preview(declare(WIDE)))).toMatch(/^\+ .*kms:Decrypt/m);
 });
-
-test("calls a deployed policy unknown that a literal names, and that the run never reaches", async () => {
-    const stack = await deploy(managed(READ));
-    const printed = await stack.preview(() => {
-        attach(ARN);
-    });
-    expect(flatten(printed)).toContain('Not known yet: roles["deploy"].managedPolicies["own"]');
-}, 60_000);
 
 test("reads a policy under Pulumi's own mocks, and adds no resource", async () => {
     const { state } = await simulate(new Map(), managed(READ), { isMocked: true });
@@ -226,12 +231,6 @@ test.each<[string, Program]>([
         "a lookup",
         () => {
             attach(pulumi.output(Promise.resolve(ARN)));
-        },
-    ],
-    [
-        "`Policy.get`",
-        () => {
-            attach(Policy.get("own", ARN, { arn: ARN, name: "own", policy: READ }).arn);
         },
     ],
 ])("names a policy from %s by its ARN", async (_case, program) => {

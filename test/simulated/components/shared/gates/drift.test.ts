@@ -5,7 +5,6 @@ import { Policy } from "@pulumi/aws/iam/policy";
 import type * as pulumi from "@pulumi/pulumi";
 import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { simulate, type State } from "../../../../support/shared/ordinary/simulate";
-import { classOf } from "../../../../unit/components/shared/declare";
 import {
     declare,
     MAIN,
@@ -63,23 +62,6 @@ const OTHER = "repo:example/other:ref:refs/heads/main";
 const addSubject = replace("assumeRolePolicy", `\\"${MAIN}\\"`, `\\"${MAIN}\\",\\"${OTHER}\\"`);
 const allow = (Action: string) =>
     JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", Action, Resource: "*" }] });
-
-const OTHER_ARGS: Readonly<Record<string, Outputs>> = {
-    VaultBackup: {
-        bucketName: "example-backup",
-        region: "eu-west-3",
-        auth: { kubernetes: { role: "snapshot" } },
-        namespace: "vault",
-        oidcProviderArn: "arn:aws:iam::123456789012:oidc-provider/oidc.example.org/id/ABC",
-        vault: { address: "https://vault.example.org:8200" },
-    },
-    GatewayTls: {
-        namespace: "infra",
-        gatewayClassName: "cilium",
-        issuer: { name: "vault", kind: "ClusterIssuer" },
-        listeners: [{ name: "shop", hostname: "shop.example.org" }],
-    },
-};
 
 describe("after a refresh", () => {
     test.each<[Kind, RegExp, Edit, RegExp]>([
@@ -155,22 +137,6 @@ describe("after a refresh", () => {
         const text = await print(refresh(await deploy(program), name, edit), program);
         expect(text).toContain("Not known yet");
         expect(text).not.toMatch(/^[-+~] /m);
-    });
-
-    test.each<[string, RegExp, Edit, RegExp]>([
-        ["VaultBackup", /^gate-bucket-policy$/, set({ policy: allow("s3:*") }), /overwrite policy of/],
-        ["VaultBackup", /public-access/, set({ blockPublicPolicy: false }), /overwrite blockPublicPolicy/],
-        ["VaultBackup", /^gate-restore-policy$/, gone, /the missing gate-restore-policy/],
-        ["GatewayTls", /gateway$/, set({ spec: {} }), /overwrite spec of gate-gateway/],
-    ])("%s, which is no gate, calls it unknown what it puts back at %s", async (kind, name, edit, text) => {
-        const program = () => {
-            new (classOf(kind))("gate", OTHER_ARGS[kind] ?? {}, {});
-        };
-        const state = await deploy(program);
-        expect(await print(state, program)).toBe("");
-        const changed = refresh(state, name, edit);
-        expect(await print(changed, program)).toMatch(text);
-        expect(await print(await deploy(program, changed), program)).toBe("");
     });
 
     test.each([

@@ -329,7 +329,7 @@ describe("after a failed update", () => {
         const failed = await fail();
         expect(assess(failed)).toEqual({ state: "attention", callers: ["repo:example/eve:*", ...usual] });
         const { printed, state } = await run(failed, sso());
-        expect(printed).toMatch(/1 loses access.*\n- repo:example\/eve:\*: [^]*did not finish/);
+        expect(printed).toMatch(/1 loses access.*\n- repo:example\/eve:\*: .*left by an unfinished update/);
         expect(assess(state)).toEqual({ state: "ok", callers: usual });
         expect(await run(state, sso())).toMatchObject({ printed: "", steps: [] });
     });
@@ -341,8 +341,7 @@ describe("after a failed update", () => {
                 each.name === "gate-attempt" ? { ...each, outputs: { number: "one" } } : each,
             ),
         );
-        const { printed, state } = await run(damaged, sso());
-        expect(printed).toContain("did not finish");
+        const { state } = await run(damaged, sso());
         const states = [damaged, await failBeforeRecord(damaged, sso()), state];
         expect(states.map((each) => assess(each).state)).toEqual(["attention", "attention", "ok"]);
     });

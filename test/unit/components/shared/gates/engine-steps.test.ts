@@ -34,8 +34,9 @@ const skipping = (types: RegExp) => withOptions(types, { ignoreChanges: ACCESS_P
 const federate = (changes: Changes = {}, opts = {}) => declare("FederatedCredentials", changes, "gate", opts);
 const readRecord = ({ resources }: TestStack) =>
     resources.find(({ name }) => name === "gate-access")?.outputs;
-const isUnfinished = async (stack: TestStack, program: () => void) =>
-    (await tryChange(stack, program)).text.includes("did not finish");
+const isUnfinished = (stack: TestStack) =>
+    stack.resources.find(({ name }) => name === "gate-attempt")?.outputs.number !==
+    readRecord(stack)?.attempt;
 const allow = (Action: string, Resource: pulumi.Input<string> = "*") => ({
     Version: "2012-10-17",
     Statement: [{ Effect: "Allow", Action, Resource }],
@@ -85,10 +86,10 @@ describe("a grant that keeps its old outputs", () => {
         await stack.update(partial);
         await stack.update(partial);
         expect(readRecord(stack)?.access).toEqual(access);
-        expect(await isUnfinished(stack, declare(kind, after))).toBe(true);
+        expect(isUnfinished(stack)).toBe(true);
         await stack.update(declare(kind, after));
         expect(readRecord(stack)?.access).not.toEqual(access);
-        expect(await isUnfinished(stack, declare(kind, after))).toBe(false);
+        expect(isUnfinished(stack)).toBe(false);
     });
 
     test("stops the run before another grant is deleted", async () => {
@@ -108,7 +109,7 @@ describe("a grant that keeps its old outputs", () => {
         const stack = await deploy(partial({ files, queues }));
         await expect(stack.update(partial({ queues: both }))).rejects.toThrow("so it stops");
         await stack.update(partial({ files, queues: both }));
-        expect(await isUnfinished(stack, partial({ files, queues }))).toBe(true);
+        expect(isUnfinished(stack)).toBe(true);
     });
 
     test("is refused at preview if another policy of its role changes, but not for one of another role", async () => {
@@ -168,7 +169,7 @@ describe("a grant that keeps its old outputs", () => {
                 : undefined;
         const stack = await deploy(federate(LEAVER), { mocks: { newResource } });
         await stack.update(federate());
-        expect(await isUnfinished(stack, federate())).toBe(false);
+        expect(isUnfinished(stack)).toBe(false);
         expect(JSON.stringify(readRecord(stack))).not.toContain("leaver");
     });
 
@@ -180,7 +181,7 @@ describe("a grant that keeps its old outputs", () => {
         // The mocks export the state from before the run, so it takes a second one.
         await stack.update(federate());
         await stack.update(federate());
-        expect(await isUnfinished(stack, federate())).toBe(false);
+        expect(isUnfinished(stack)).toBe(false);
     });
 
     test("fails the run if the engine cannot return them", async () => {
@@ -206,7 +207,7 @@ describe("a grant that keeps its old outputs", () => {
         await deploy(federate());
         const { resources } = await (calls.mock.results[0]?.value as ReturnType<Run["finish"]>);
         calls.mockRestore();
-        expect(resources.find(({ name }) => name === "gate")?.outputs.appliedInputs).toHaveProperty([
+        expect(resources.find(({ name }) => name === "gate")?.outputs.grantDigests).toHaveProperty([
             SIGNATURE_KEY,
         ]);
     });
@@ -235,7 +236,7 @@ async function forgetInputs(stack: TestStack, program: () => void): Promise<void
     ) {
         registerOutputs.call(
             this,
-            Promise.resolve(outputs).then((all) => ({ ...all, appliedInputs: undefined })),
+            Promise.resolve(outputs).then((all) => ({ ...all, grantDigests: undefined })),
         );
     });
     await stack.update(program);
@@ -278,7 +279,7 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
     const expectFinished = async (stack: TestStack, program: () => void) => {
         expect((await tryChange(stack, program)).text).not.toContain("leaves out");
         await stack.update(program);
-        expect(await isUnfinished(stack, program)).toBe(false);
+        expect(isUnfinished(stack)).toBe(false);
     };
 
     test("lets every ordinary change finish", async () => {
@@ -287,19 +288,16 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
         await expectFinished(stack, declareRoles(FIRST));
         await expectFinished(stack, declareRoles({ ...FIRST, three: ["sqs:*"] }));
         const changed = declareRoles({ ...FIRST, one: ["sns:*", "kms:*"] });
-        expect((await tryChange(stack, changed)).text).not.toContain("differs");
         await expectFinished(stack, changed);
         await expectFinished(stack, declareRoles({ one: ["sns:*"] }));
     });
 
-    test("lets the first update after an upgrade finish, with one warning", async () => {
+    test("lets the first update after an upgrade finish", async () => {
         transformInputs(rewrite);
         const stack = await deploy(declareRoles(FIRST));
         await forgetInputs(stack, declareRoles(FIRST));
         const changed = declareRoles({ one: FIRST.one, three: FIRST.two });
-        expect((await tryChange(stack, changed)).text).toContain("differs from the program in gate-");
         await expectFinished(stack, changed);
-        expect((await tryChange(stack, changed)).text).not.toContain("differs");
     });
 
     test("lets a policy finish whose input had failed in the last update", async () => {
@@ -319,65 +317,6 @@ describe.each<[string, (inputs: Inputs, type: string) => Inputs | undefined]>([
         await stack.update(declareRoles(changed, skipping(/:RolePolicy$/)));
         expect(JSON.stringify(readRecord(stack))).not.toContain("sns:*");
         await expectFinished(stack, declareRoles(changed));
-    });
-});
-
-describe("a grant whose inputs are not remembered", () => {
-    test.each<[string, Changes, Changes]>([
-        ["a leaver", LEAVER, {}],
-        ["a joiner", {}, LEAVER],
-    ])("shows by its values that %s was left out", async (_title, before, after) => {
-        const stack = await deploy(federate(before));
-        await forgetInputs(stack, federate(before));
-        await stack.update(federate(after, skipping(/:Role$/)));
-        await stack.update(federate(after, skipping(/:Role$/)));
-        expect(JSON.stringify(readRecord(stack)).includes("leaver")).toBe(before === LEAVER);
-    });
-
-    test("shows a leaver who keeps another role", async () => {
-        const plan = { ...ROLES.plan, subjects: ["repo:example/leaver:*"] };
-        const before = federate({
-            roles: { deploy: { ...ADMIN, subjects: [MAIN, "repo:example/leaver:*"] }, plan },
-        });
-        const stack = await deploy(before);
-        await forgetInputs(stack, before);
-        const partial = federate({ roles: { ...ROLES, plan } }, skipping(/:Role$/));
-        expect((await tryChange(stack, partial)).text).toContain("leaves out the change of gate-deploy");
-    });
-
-    test("shows a subject whom only an unfinished update has added", async () => {
-        const stack = await deploy(federate());
-        const oidc = { ...GITHUB, clientIds: ["other"].concat(GITHUB.clientIds) };
-        await forgetInputs(stack, federate({ ...LEAVER, oidc }, skipping(/:OpenIdConnectProvider$/)));
-        const { text } = await tryChange(stack, federate({}, skipping(/:Role$/)));
-        expect(text).toContain("leaves out the change of gate-deploy");
-    });
-
-    test("shows a leaver in a value that has changed otherwise, as by `up --refresh`", async () => {
-        const stack = await deploy(federate(LEAVER));
-        transformInputs(({ assumeRolePolicy }, type) =>
-            type.endsWith(":Role")
-                ? {
-                      assumeRolePolicy: String(assumeRolePolicy).replace(
-                          `"${MAIN}"`,
-                          `"${MAIN}","repo:example/leaver:*","eve"`,
-                      ),
-                  }
-                : undefined,
-        );
-        await stack.update(federate());
-        jest.restoreAllMocks();
-        expect(JSON.stringify(readRecord(stack))).toContain("leaver");
-    });
-
-    test("stops the run before a policy is deleted whose rights it lacks", async () => {
-        const [files, queues] = [allow("s3:*"), allow("sqs:*")];
-        const both = { ...files, Statement: [...files.Statement, ...queues.Statement] };
-        const partial = (inlinePolicies: object) =>
-            federate(withDeployRole({ inlinePolicies }), skipping(/:RolePolicy$/));
-        const stack = await deploy(partial({ files, queues }));
-        await forgetInputs(stack, partial({ files, queues }));
-        await expect(stack.update(partial({ queues: both }))).rejects.toThrow("so it stops");
     });
 });
 
@@ -447,12 +386,9 @@ describe("a replacement", () => {
         expect(changes.map(({ name }) => name)).toEqual(["gate-access"]);
     });
 
-    test("that is half done shows in the state's export, which hands over no secret", () => {
-        const inputs = { role: "deploy", policy: { [SIGNATURE_KEY]: "secret", ciphertext: "v1:" } };
-        expect(
-            findHoldings(["urn"], [{ urn: "urn", type: "", inputs, pendingReplacement: true }]),
-        ).toMatchObject({
-            urn: { isDeleted: true, inputs: '{"role":"deploy","policy":null}' },
+    test("that is half done shows in the state's export", () => {
+        expect(findHoldings(["urn"], [{ urn: "urn", type: "", pendingReplacement: true }])).toMatchObject({
+            urn: { isDeleted: true },
         });
     });
 });

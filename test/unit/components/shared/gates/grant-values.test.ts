@@ -1,8 +1,7 @@
-/** Which values of a grant count as the planned ones, and which show that it is as it was before a change. */
+/** Which values of a grant count as the planned ones. */
 import { expect, test } from "@jest/globals";
-import { digestValues, predatesChange } from "../../../../../components/shared/drift/grant-values";
+import { digestValues } from "../../../../../components/shared/drift/grant-values";
 import { markPolicy } from "../../../../../components/vault/ownership/decision";
-import { toRole } from "../../../../support/shared/access";
 
 const trust = (sub: string | string[], ...more: object[]) =>
     JSON.stringify({ Statement: [{ Effect: "Allow", Condition: { StringEquals: { sub } } }, ...more] });
@@ -40,75 +39,4 @@ test.each<[string, unknown, unknown]>([
     ["other line endings", "<a>\r\n</a>\n", "<a>\n</a>"],
 ])("%s is no difference", (_title, planned, actual) => {
     expect(digestValues(planned)).toBe(digestValues(actual));
-});
-
-const entry = (role: string, sub: string, rights: string[], more: object = {}) => ({
-    who: sub,
-    how: [],
-    conditions: { role: { equals: role }, sub: { equals: sub }, ...more },
-    ...toRole(rights),
-});
-const OLD_CONDITIONS = { hasSessionTags: { equals: "false" }, address: { within: "10.0.0.9/32" } };
-const CHANGE = {
-    deployed: [
-        entry("ops", "ada", ["s3:* on *", "sqs:* on *"]),
-        {
-            ...entry("ops", "leaver", ["s3:* on *"], OLD_CONDITIONS),
-            ...toRole(["s3:* on *"], ["the boundary arn:old"]),
-        },
-        entry("dev", "bob", ["arn:power"]),
-        entry("qa", "leaver", []),
-    ],
-    unsettled: [entry("ops", "guest", [])],
-    planned: [
-        entry("ops", "ada", ["s3:* on *", "kms:* on *"]),
-        entry("ops", "bob", []),
-        entry("qa", "leaver", []),
-        entry("new", "eve", ["iam:PassRole on *"]),
-    ],
-    deleted: [],
-};
-const BY_ADDRESS = { Condition: { IpAddress: { source: "192.0.2.0/24" } } };
-const withAction = (Action: string, effect = allow) => policy(allow, { ...effect, Action });
-const judge = (planned: unknown, actual: unknown, value = {}, change = {}) =>
-    predatesChange({ name: "ops", planned, actual, isWritten: false, ...value }, { ...CHANGE, ...change });
-
-test.each<[string, boolean, unknown, unknown]>([
-    ["a leaver who stays", true, trust(["ada"]), trust(["ada", "leaver"])],
-    ["a leaver beside a subject that was added by hand", true, trust("ada"), trust(["ada", "leaver", "eve"])],
-    ["a subject of a failed update", true, trust("ada"), trust(["ada", "guest"])],
-    ["a missing subject that moves from another role", true, trust(["ada", "bob"]), trust("ada")],
-    [
-        "a missing subject beside a transform's condition",
-        true,
-        trust(["ada", "bob"]),
-        trust("ada", BY_ADDRESS),
-    ],
-    ["a boundary that stays", true, undefined, "arn:old"],
-    ["an address that stays, respelt", true, [], ["10.0.0.9"]],
-    ["a statement that stays", true, policy(allow), withAction("sqs:*")],
-    ["a transform's condition", false, trust("ada"), trust("ada", { Condition: { Bool: { tls: "false" } } })],
-    ["a transform's boundary that a removed role has as its policy", false, undefined, "arn:power"],
-    ["a transform's denial of a removed action", false, policy(allow), withAction("sqs:*", deny)],
-    ["an added action that a transform drops", false, withAction("kms:*"), policy(allow)],
-])("whether %s shows the state before a change: %s", (_title, expected, planned, actual) => {
-    expect(judge(planned, actual)).toBe(expected);
-});
-
-test("a new name that a transform replaces does not show the state before a change", () => {
-    expect(judge("new", "team-1", { name: "team-1" })).toBe(false);
-});
-
-test("of a value that the run has changed, only a caller who stays shows the state before it", () => {
-    const value = { isWritten: true };
-    expect(judge(trust("ada"), trust(["ada", "leaver"]), value)).toBe(true);
-    expect(judge(policy(allow), withAction("sqs:*"), value)).toBe(false);
-});
-
-test.each([
-    ["a deleted policy has", "sns:*", { policy: withAction("sns:*") }, true],
-    ["may take the place of a deleted attachment", "kms:*", { policyArn: "arn:power" }, true],
-    ["only another role gains", "iam:PassRole", { policyArn: "arn:power" }, false],
-])("whether a missing action that %s (%s) stops a deletion", (_title, action, deleted, expected) => {
-    expect(judge(withAction(action), policy(allow), {}, { deleted: [deleted] })).toBe(expected);
 });

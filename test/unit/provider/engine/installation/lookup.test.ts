@@ -86,18 +86,6 @@ test("without the library, a record can still be deleted, and other types say wh
     expect(() => load(rule)).toThrow("Error: Cannot find pulumi-portcullis: add it");
 });
 
-test("without the library, only an unprotected component's leftover check can be deleted", () => {
-    writePackage(project, storeLibrary("0.4.0"));
-    const source = buildSource("shared:LeftoverCheck");
-    writePackage(project, {});
-    const remove = (state: string) =>
-        load(
-            `${source} const { delete: remove } = exports.handler(); exports.handler = () => remove("id", ${state});`,
-        );
-    expect(remove("{}")).toBe("undefined");
-    expect(() => remove("{ spared: [] }")).toThrow("Error: Cannot find pulumi-portcullis: add it");
-});
-
 test("a library that is imported by its path is found", () => {
     writePackage(project, {});
     const library = writePackage(join(root, "library"), store(NAME, "0.4.0"));

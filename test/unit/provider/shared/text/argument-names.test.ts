@@ -15,7 +15,7 @@ const EXCEPTIONS = [
     "components/aws/federated-credentials/adoption/look-up.ts",
     "components/shared/drift/grant-values.ts",
     "components/shared/arguments/no-value.ts",
-    "components/shared/drift/drift.ts",
+    "components/aws/look-up-grants.ts",
     "components/shared/drift/writes.ts",
     "provider/shared/access/record.ts",
     // Settings, which have one name in every language.

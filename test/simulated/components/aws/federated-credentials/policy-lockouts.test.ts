@@ -1,11 +1,13 @@
-/** An update without a preview refuses a lock-out before it writes a policy of the stack, or sets a boundary. */
+/** A preview refuses a lock-out by a policy or a boundary. An update without one fails, and says what it may have written. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
 import type { FederatedRoleArgs } from "../../../../../components/aws/federated-credentials/args";
 import { FederatedCredentials } from "../../../../../components/aws/federated-credentials/federated-credentials";
-import { delayRegistrations } from "../../../../../provider/engine/classes/internals";
+import { findStrandedRoles } from "../../../../../components/aws/federated-credentials/stack-policies/stranded-roles";
+import { readStoredAccess } from "../../../../../components/shared/access/stored-access";
+import { simulate } from "../../../../support/shared/ordinary/simulate";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 
 beforeEach(() => {
@@ -93,12 +95,15 @@ describe.each<[string, (document: string) => () => unknown]>([
         },
     ],
 ])("%s", (_kind, declare) => {
-    test.each([NOTHING, ONLY_DENIAL])("is not written if it becomes %s", async (document) => {
+    test.each([NOTHING, ONLY_DENIAL])("is refused if it becomes %s", async (document) => {
         const stack = await deployAsRole(declare(FILES));
+        await expect(stack.preview(declare(document))).rejects.toThrow(/lock out[^]*Nothing was changed/);
         const { refusal, written } = await update(stack, declare(document));
         expect(refusal).toMatch(LOCKOUT);
-        expect(refusal).toContain('The policy "own" is unchanged');
-        expect(written).toEqual([]);
+        expect(refusal).toMatch(
+            /may already have changed the policy "\w+"\. To undo that, deploy the previous/,
+        );
+        expect(written).toEqual(["own"]);
     });
 
     test("is written if it only narrows", async () => {
@@ -120,10 +125,10 @@ test("the preview's value of `allowLockout` lets the update write the policy", a
     });
 });
 
-test("a secret document is held, and not printed", async () => {
+test("a secret document is refused, and not printed", async () => {
     const stack = await deployAsRole(attaching(pulumi.secret(FILES)));
     const { refusal, written } = await update(stack, attaching(pulumi.secret(ONLY_DENIAL)));
-    expect([refusal, written]).toEqual([expect.stringMatching(LOCKOUT), []]);
+    expect([refusal, written]).toEqual([expect.stringMatching(LOCKOUT), ["own"]]);
     expect(refusal).not.toContain("s3:");
 });
 
@@ -138,7 +143,7 @@ test("of two roles, only the one that does not deploy may lose all rights", asyn
     const stack = await deployAsRole(declare(FILES, FILES));
     expect(await update(stack, declare(NOTHING, FILES))).toEqual({
         refusal: expect.stringContaining("Pulumi itself uses this access"),
-        written: [],
+        written: ["own"],
     });
     expect(await update(stack, declare(FILES, NOTHING))).toEqual({ refusal: "", written: ["other"] });
 });
@@ -156,18 +161,18 @@ test("a role does not get a new boundary that leaves it nothing", async () => {
     expect(await update(stack, declare(FILES))).toEqual({ refusal: "", written: ["limit", "ci-deploy"] });
 });
 
-test("a policy that the component waits for is judged by the state alone", async () => {
+test("a policy that the component waits for fails the update too", async () => {
     const declare = (document: string) => () => {
         const policy = createPolicy("own", document);
         federate({ managedPolicies: { own: policy.arn } }, {}, { dependsOn: policy });
     };
     const stack = await deployAsRole(declare(FILES));
     expect(await update(stack, declare(NOTHING))).toEqual({
-        refusal: expect.stringContaining("Take the policy out of the component's `dependsOn`"),
-        written: [],
+        refusal: expect.stringMatching(LOCKOUT),
+        written: ["own"],
     });
     expect(await update(stack, declare(QUEUES))).toEqual({ refusal: "", written: ["own"] });
-}, 60_000);
+});
 
 describe("the deployer's right to write policies", () => {
     const [BOTH, IAM] = [toDocument("Allow", "s3:*", "iam:*"), toDocument("Allow", "iam:*")];
@@ -245,7 +250,11 @@ describe("the deployer's right to write policies", () => {
     ])("does not end for good: it %s", async (_case, before, after) => {
         const stack = await deployAsRole(before);
         expect(await preview(stack, after)).toMatch(ENDS);
-        expect(await update(stack, after)).toEqual({ refusal: expect.stringMatching(ENDS), written: [] });
+        const { refusal, written } = await update(stack, after);
+        expect([refusal, written.filter((name) => name.startsWith("ci-"))]).toEqual([
+            expect.stringMatching(ENDS),
+            [],
+        ]);
         await expect((await deploy(before)).update(after)).resolves.toBeUndefined();
     });
 
@@ -285,7 +294,6 @@ describe("the deployer's right to write policies", () => {
         const stack = await deploy(declare(BOTH, QUEUES));
         const moved = declare(toDocument("Allow", "s3:*", "sqs:*"), IAM);
         expect(await preview(stack, moved)).toMatch(HALFWAY);
-        expect(await update(stack, moved)).toEqual({ refusal: expect.stringMatching(HALFWAY), written: [] });
     });
 
     test("does not depend on a condition while it moves", async () => {
@@ -306,13 +314,13 @@ describe("the deployer's right to write policies", () => {
                 federate({ managedPolicies: { own: policy.arn }, inlinePolicies }, {}, { dependsOn: policy });
             };
         const stack = await deployAsRole(declare(BOTH));
-        expect((await update(stack, declare(FILES))).refusal).toContain("Take the policy out");
+        expect((await update(stack, declare(FILES))).refusal).toMatch(ENDS);
         const { refusal, written } = await update(
             stack,
             declare(toDocument("Allow", "iam:Put*"), { iam: IAM }),
         );
         expect([refusal, written]).toEqual(["", ["own", "ci-deploy-iam-policy"]]);
-    }, 60_000);
+    });
 
     test.each([
         ["policies of the stack", split],
@@ -322,10 +330,6 @@ describe("the deployer's right to write policies", () => {
         await expect(stack.preview(declare(FILES, IAM))).rejects.toThrow(
             /- iam:PutRolePolicy on arn:aws:iam::\d+:role\/deploy, with/,
         );
-        expect(await update(stack, declare(FILES, IAM))).toEqual({
-            refusal: expect.stringMatching(HALFWAY),
-            written: [],
-        });
         expect((await update(stack, declare(BOTH, IAM))).refusal).toBe("");
         expect((await update(stack, declare(FILES, IAM))).refusal).toBe("");
     });
@@ -346,13 +350,42 @@ describe("the deployer's right to write policies", () => {
         expect((await update(stack, inlining(FILES, IAM, after))).refusal).toBe("");
     });
 
+    test("does not move between inline policies in an update without a preview either", async () => {
+        const stack = await deployAsRole(inlining(BOTH, QUEUES));
+        expect(await update(stack, inlining(FILES, IAM))).toEqual({
+            refusal: expect.stringMatching(HALFWAY),
+            written: [],
+        });
+    });
+
+    test("ends the update although the state that it reads has the written policy already", async () => {
+        const declare =
+            (own: string, isDeclared = true) =>
+            () => {
+                const { arn } = createPolicy("own", own);
+                if (isDeclared) federate({ managedPolicies: { own: arn } });
+            };
+        const { state } = await simulate(new Map(), declare(BOTH));
+        const { state: written } = await simulate(new Map(), declare(FILES, false));
+        const children = [...state.values()].map((each) => ({
+            ...each,
+            suffix: each.name.slice("ci-".length),
+        }));
+        const [policy] = [...written.values()].filter(({ name }) => name === "own");
+        const stored = [{ arn: policy?.outputs.arn, document: FILES }];
+        const { recorded = [] } = readStoredAccess(children, undefined);
+        const roles = { deploy: { inline: { own: FILES } } };
+        const find = (gates: typeof recorded) =>
+            findStrandedRoles(children, stored, { roles, rewritten: {}, isPending: false }, gates).flatMap(
+                ({ items }) => items,
+            );
+        expect(find([])).toEqual([]);
+        expect(find(recorded)).toContainEqual(expect.stringContaining("iam:PutRolePolicy"));
+    });
+
     test("does not leave a policy of the stack before it is in its new place", async () => {
         const stack = await deployAsRole(attaching(BOTH));
         await expect(stack.preview(split(FILES, IAM))).rejects.toThrow(HALFWAY);
-        expect(await update(stack, split(FILES, IAM))).toEqual({
-            refusal: expect.stringMatching(HALFWAY),
-            written: ["next"],
-        });
         expect((await update(stack, split(BOTH, IAM))).refusal).toBe("");
         expect(await update(stack, split(FILES, IAM))).toEqual({ refusal: "", written: ["own"] });
     });
@@ -414,9 +447,7 @@ describe("the deployer's right to write policies", () => {
             Action: "iam:*",
             Resource: [`arn:aws:iam::*:role/${pattern}`, "arn:aws:iam::*:policy/*"],
         });
-        expect((await update(await deployAsRole(attaching(BOTH)), split(narrow, IAM))).refusal).toEqual(
-            refusal,
-        );
+        expect(await preview(await deployAsRole(attaching(BOTH)), split(narrow, IAM))).toEqual(refusal);
     });
 
     test("may move at once in a role that does not deploy", async () => {
@@ -439,7 +470,6 @@ test.each([
 
 describe("a role that has rights before and after the update", () => {
     const BOTH = toDocument("Allow", "s3:*", "sqs:*");
-    const NEW_NAMES = ["next", "ci-other", "ci-deploy-files-policy"];
     const bounding =
         (policy: string, limit: string, name = "limit") =>
         () => {
@@ -495,9 +525,6 @@ describe("a role that has rights before and after the update", () => {
     ])("is never without any while they move %s", async (_case, before, after, between) => {
         const stack = await deploy(before);
         await expect(stack.preview(after)).rejects.toThrow(/the role "deploy":\s+- all of its rights/);
-        const { refusal, written } = await update(stack, after);
-        expect(refusal).toMatch(HALFWAY);
-        expect(written.filter((name) => !NEW_NAMES.includes(name))).toEqual([]);
         expect((await update(stack, between)).refusal).toBe("");
         expect((await update(stack, after)).refusal).toBe("");
     });
@@ -509,10 +536,9 @@ describe("a role that has rights before and after the update", () => {
 
     test("must have its new statements in a boundary that it leaves", async () => {
         const stack = await deploy(bounding(FILES, FILES));
-        const { refusal, written } = await update(stack, attaching(QUEUES));
-        expect(refusal).toMatch(/could lock out a role halfway.*also in today's boundary/);
+        const refusal = await stack.preview(attaching(QUEUES)).then(() => "", String);
+        expect(refusal).toMatch(/could lock out a role halfway[^]*also\s+in\s+today's\s+boundary/);
         expect(refusal).not.toMatch(LOCKOUT);
-        expect(written).not.toContain("own");
         expect((await update(stack, bounding(BOTH, BOTH))).refusal).toBe("");
         expect((await update(stack, attaching(QUEUES))).refusal).toBe("");
     });
@@ -524,23 +550,6 @@ describe("a role that has rights before and after the update", () => {
             federate({ managedPolicies: { next: createPolicy("next", sleep(100, FILES)).arn } });
         };
         await expect(stack.preview(next)).rejects.toThrow(HALFWAY);
-        expect(await update(stack, next)).toEqual({
-            refusal: expect.stringMatching(HALFWAY),
-            written: ["next"],
-        });
-    });
-
-    test.each([
-        [ONLY_DENIAL, expect.stringMatching(HALFWAY)],
-        [QUEUES, ""],
-        [undefined, ""],
-    ])("is previewed with a detached policy that the program declares later: %s", async (own, refusal) => {
-        const stack = await deploy(attaching(FILES));
-        const next = async () => {
-            federate({ inlinePolicies: { files: FILES } });
-            if (own !== undefined) createPolicy("own", await sleep(100, own));
-        };
-        expect(await stack.preview(next).then(() => "", String)).toEqual(refusal);
     });
 
     test.each([
@@ -565,40 +574,5 @@ describe("a role that has rights before and after the update", () => {
         const stack = await deploy(attaching(FILES));
         const allowLockout = /from-\w+/.exec(await stack.preview(declare()).then(() => "", String))?.[0];
         expect((await update(stack, declare({ allowLockout }))).refusal).toBe("");
-    });
-});
-
-describe("a role's policy that Pulumi replaces", () => {
-    const declare =
-        (args: object, opts = {}, isAttached = true) =>
-        () => {
-            const { arn } = new Policy("own", { policy: FILES, ...args }, opts);
-            federate({ inlinePolicies: { queues: QUEUES }, managedPolicies: isAttached ? { own: arn } : {} });
-        };
-    const [NAMED, DESCRIBED] = [{ name: "own" }, { description: "new" }];
-
-    test.each([
-        ["another name", declare(NAMED), declare({ name: "other" }), false],
-        ["another path", declare(NAMED), declare({ ...NAMED, path: "/team/" }), false],
-        ["a description", declare(NAMED), declare({ ...NAMED, ...DESCRIBED }), false],
-        ["deleteBeforeReplace", declare({}), declare(DESCRIBED, { deleteBeforeReplace: true }), false],
-        ["a name that Pulumi chooses", declare({}), declare(DESCRIBED), undefined],
-        ["no role", declare(NAMED, {}, false), declare({ name: "other" }, {}, false), undefined],
-        ["other tags", declare(NAMED), declare({ ...NAMED, tags: { team: "a" } }), undefined],
-    ])("is created first, or left to the provider: %s", async (_case, before, after, wanted) => {
-        const sent: unknown[] = [];
-        const { refusal } = await update(await deploy(before), () => {
-            delayRegistrations((request) => {
-                if (request.getName() === "own")
-                    sent.push(
-                        request.getDeletebeforereplacedefined()
-                            ? request.getDeletebeforereplace()
-                            : undefined,
-                    );
-                return undefined;
-            }, pulumi.runtime.getMonitor());
-            after();
-        });
-        expect([refusal, sent]).toEqual(["", [wanted]]);
     });
 });
