@@ -1,11 +1,9 @@
 /** Reads Pulumi.yaml for this package's Pulumi plugin, to find the program's language and any YAML resources. */
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { findProjectFile } from "../../provider/engine/installation/project-file";
 import { readFileText } from "../../provider/shared/input/file-text";
 import { LIMITS } from "../../provider/shared/input/limits";
 import { parseYaml } from "../../provider/shared/input/yaml";
-
-const PROJECT_FILES = ["Pulumi.yaml", "Pulumi.yml", "Pulumi.json"];
 
 export interface Project {
     /** The program's language, such as "python". The engine does not pass it to plugins. */
@@ -28,11 +26,6 @@ export function readProject(folder: string): Project {
 export function findProjectName(folder: string): string | undefined {
     const name = getProperty(readDocument(findProjectFile(folder)), "name");
     return typeof name === "string" ? name : undefined;
-}
-
-function findProjectFile(folder: string): string | undefined {
-    const file = PROJECT_FILES.map((name) => join(folder, name)).find((path) => existsSync(path));
-    return file ?? (dirname(folder) === folder ? undefined : findProjectFile(dirname(folder)));
 }
 
 function readDocument(file: string | undefined): unknown {
