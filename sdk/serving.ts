@@ -1,6 +1,7 @@
 /** Creates the provider of each resource type, for both Pulumi's dynamic provider process and the native plugin. */
 import { Declarations } from "../provider/engine/declarations";
 import { exitWithEngine, getEngineAddress } from "../provider/engine/engine-watchdog";
+import { createPeers } from "../provider/engine/peers";
 import { PortcullisError } from "../provider/shared/errors";
 import { REGISTRY, type RegistryEntry } from "../provider/registry";
 import { InitializationError, createProvider, type ResourceProvider } from "../provider/engine/serve";
@@ -10,6 +11,7 @@ import type { LogEntry } from "../provider/shared/text/marks";
 /** The resources that this run has declared. Each deployment has its own process, so runs never share this. */
 const declared = new Declarations();
 declared.findRunningStack = () => readRunningStack(getEngineAddress());
+declared.peers = createPeers(getEngineAddress);
 const registry: Readonly<Record<string, RegistryEntry>> = REGISTRY;
 /** Each message waits for the one before it. */
 let lastLog = Promise.resolve();

@@ -3,6 +3,7 @@ import type { z } from "zod";
 import { Latch } from "../shared/latch";
 import { memoize } from "../shared/memo";
 import { STACK_PROVIDER_NAME } from "./engine-names";
+import { NO_PEERS } from "./peers";
 import type { ExportedResource } from "./state/exported-state";
 
 /** What the program has read of the stack's OUTSCALE resources. The engine does not tell it which provider has which. */
@@ -13,8 +14,6 @@ export interface DeployedAccounts {
     readonly providers: readonly string[];
     /** Whether the stack has rules, CAs or keys of OUTSCALE's own provider. */
     readonly hasOtherHolders: boolean;
-    /** Whether all OUTSCALE resources that the program has declared so far have the same provider. */
-    readonly isOnlyProvider: boolean;
 }
 
 /** A resource that the running program declares. */
@@ -53,6 +52,8 @@ export class Declarations {
     public isPlugin = false;
     /** Asks the engine for the stack whose program runs, even if it declares nothing with this process's provider. */
     public findRunningStack = (): Promise<string | undefined> => Promise.resolve(undefined);
+    /** The processes that serve the run's other providers. */
+    public peers = NO_PEERS;
 
     /** Returns a copy, to which resources can be added without an effect on the rest of the run. */
     public copy(): Declarations {

@@ -31,6 +31,9 @@ export class RunState {
     accountId?: string;
     readonly verified = new Latch();
 
+    /** From binding/provider-change.ts: the ids in the states of the declared resources. */
+    readonly declaredEvidence: Evidence[] = [];
+
     /** From binding/stack-records.ts: the exported stack, and the certificates of plans that the run leaves out. */
     stackState?: Promise<readonly ExportedResource[]>;
     readonly stackCertificates: ClientCertificate[] = [];

@@ -3,9 +3,6 @@ import { z } from "zod";
 import { storeInputs } from "../shared/stored-inputs";
 import { checkInputs } from "../engine/inputs";
 import type { ResourceType } from "../engine/resource";
-import { listDependentsOfDeleted } from "../engine/state/stack-export";
-import { PortcullisError } from "../shared/errors";
-import { joinNamesTruncated } from "../shared/text/join-names";
 import { nameArgument } from "../shared/text/naming";
 import { includesAuthority, parseBundle } from "./x509/issuance";
 import type { ParsedCertificate } from "./x509/parsed-certificate";
@@ -53,18 +50,6 @@ export const trustRecord: ResourceType<RecordedTrust, RecordedTrust, undefined> 
     schema: trustRecordSchema,
     check: (inputs) => checkInputs(trustRecordSchema, inputs),
     ...storeInputs<RecordedTrust>("trust", PROPERTIES),
-
-    /** With `--continue-on-error`, Pulumi would delete the record of a resource that it has skipped. */
-    async delete(_id, _state, context) {
-        if ((await context.declared.findRunningStack()) === undefined) return;
-        const skipped = await listDependentsOfDeleted(trustRecord.token, context);
-        if (skipped.length > 0)
-            throw new PortcullisError({
-                code: "InvalidConfiguration",
-                problem: `The change of roots or CRLs has not reached ${joinNamesTruncated(skipped, 3)}.`,
-                remedy: "Correct the other errors of this run, and run `pulumi up` again.",
-            });
-    },
 };
 
 export interface AddressedList extends RevocationList, Pick<PublishedList, "label" | "url"> {}

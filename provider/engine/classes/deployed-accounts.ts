@@ -1,5 +1,4 @@
 /** Tells the provider of an OUTSCALE resource which accounts the stack is deployed to (docs/adr/0053). */
-import * as pulumi from "@pulumi/pulumi";
 import { explicitProviderName, type DeployedAccounts } from "../declarations";
 import { DYNAMIC_PACKAGE, OTHER_OUTSCALE_TYPES, PACKAGE, toEngineTypes } from "../engine-names";
 import { oncePerRun } from "./engine";
@@ -11,27 +10,13 @@ const MAX_ALIKE = 5;
 const TYPE_PREFIXES = toEngineTypes("outscale:");
 const PROVIDER_TYPES = [PACKAGE, DYNAMIC_PACKAGE].map((name) => `pulumi:providers:${name}`);
 
-const getRun = oncePerRun(() => ({
-    summary: readStackState().then((read) =>
-        "resources" in read ? summarizeState(read.resources) : undefined,
-    ),
-    providersInUse: new Set<pulumi.ProviderResource | undefined>(),
-}));
+/** Resolves to JSON, or to undefined if the state cannot be read. The provider then asks the CLI, or refuses. */
+export const describeAccounts = oncePerRun(async () => {
+    const state = await readStackState();
+    return "resources" in state ? JSON.stringify(summarizeState(state.resources)) : undefined;
+});
 
-/** Resolves to undefined if the state cannot be read. The provider then asks the CLI, or refuses. */
-export async function describeAccounts(
-    provider: pulumi.ProviderResource | undefined,
-): Promise<string | undefined> {
-    const { summary, providersInUse } = getRun();
-    providersInUse.add(provider);
-    // The plugin sees one component of a program at a time.
-    const seesProgram = pulumi.runtime.getStackResource() !== undefined;
-    const deployed = await summary;
-    const isOnlyProvider = seesProgram && providersInUse.size === 1;
-    return deployed && JSON.stringify({ ...deployed, isOnlyProvider } satisfies DeployedAccounts);
-}
-
-function summarizeState(resources: readonly DeployedResource[]): Omit<DeployedAccounts, "isOnlyProvider"> {
+function summarizeState(resources: readonly DeployedResource[]): DeployedAccounts {
     const groups = new Map<string, DeployedAccounts["resources"]>();
     for (const { type, name, outputs, secretNames = [] } of resources) {
         if (!TYPE_PREFIXES.some((prefix) => type.startsWith(prefix))) continue;

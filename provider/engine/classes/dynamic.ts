@@ -92,7 +92,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(canRunProviders() && { [STACK_INPUT]: announceStack() }),
             ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
             ...(naming && { [NAMING_INPUT]: JSON.stringify(naming) }),
-            ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts(options.provider) }),
+            ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts() }),
             ...(canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args) }),
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);

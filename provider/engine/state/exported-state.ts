@@ -26,8 +26,6 @@ export interface ExportedResource {
     readonly naming?: Naming | undefined;
     /** The name of its provider resource. */
     readonly provider?: string;
-    /** The id of its provider resource. Unlike the name, it is unique in the stack. */
-    readonly providerId?: string;
     readonly id?: string;
     readonly outputs: Readonly<Record<string, unknown>>;
     readonly inputs?: Readonly<Record<string, unknown>>;
@@ -200,7 +198,6 @@ function buildState({ resources, operations }: Deployment, readSecret: ReadSecre
                 // A provider reference is `<URN>::<id>`.
                 ...(entry.provider !== undefined && {
                     provider: parseResourceName(entry.provider.replace(/::[^:]*$/, "")),
-                    providerId: entry.provider.slice(entry.provider.lastIndexOf(":") + 1),
                 }),
                 ...(entry.id !== undefined && { id: entry.id }),
                 outputs: unwrapProperties(entry.outputs, readSecret),

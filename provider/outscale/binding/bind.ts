@@ -10,7 +10,7 @@ import type { CertificateInputs } from "../schemas";
 import { assertNotHeld } from "../takeover";
 import { extractAccountEvidence } from "./evidence";
 import { isServiceFailure, runIfOnline } from "./online";
-import { assertProviderCanChange, prepareDeletion } from "./provider-change";
+import { prepareDeletion, shareRun } from "./provider-change";
 import { loadStackCertificates } from "./stack-records";
 import {
     areDifferentAccounts,
@@ -39,7 +39,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         async verify(state, inputs, context) {
             // Without a program, this is a refresh, in which `read` has already verified the account.
             if (!context.declared.hasProgram) return;
-            await assertProviderCanChange(innerType.token, state, context);
+            await shareRun(context, state);
             const certificates = inputs.clientCertificates;
             const plannedInputs = isKnown<CertificateInputs["clientCertificates"]>(certificates)
                 ? [{ clientCertificates: certificates }]
@@ -73,9 +73,12 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         },
 
         async create(inputs, context) {
+            // A creation that fails may have taken an object over, too.
+            await shareRun(context);
             const { id, state } = await innerType
                 .create(inputs, withAccountCheck(context))
                 .catch(rethrowWithAccountId(undefined, context));
+            await shareRun(context, state);
             return { id, state: withAccountId(state, undefined, context) };
         },
 
@@ -114,7 +117,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             const isOtherAccount = areDifferentAccounts(state.accountId, accountId);
             // When the user moves the stack to another account, leave the objects in the former account untouched.
             if (isAdoptingAccount(accountId, context) && isOtherAccount) return;
-            const prepared = await prepareDeletion({ token: innerType.token, id, state }, context);
+            const prepared = await prepareDeletion(innerType.token, state, context);
             if (prepared !== undefined) await innerType.delete(id, state, withAccountCheck(prepared, state));
         },
     };

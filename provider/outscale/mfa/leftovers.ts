@@ -44,7 +44,8 @@ export async function findLeftovers(component: string, context: ApiContext): Pro
     if (rules.length + unusedCaIds.length === 0) return NONE;
 
     const [resources, pending] = await Promise.all([exportStack(context), exportPendingCreates(context)]);
-    const heldIds = new Set(resources.map(({ id }) => id));
+    // The export may lack what this update has created or reused.
+    const heldIds = new Set([...resources.map(({ id }) => id), ...context.client.claimedIds]);
     const ruleTypes = toEngineTypes(RULE_TOKEN);
     const pendingRules = parseValidItems(
         ruleSchema,

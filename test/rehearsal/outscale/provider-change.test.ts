@@ -1,7 +1,6 @@
-/** Updates that change the provider and delete something, which Pulumi leaves to the former provider. */
+/** Updates that change the provider and delete something, which Pulumi leaves to the former provider. None has checkpoints. */
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { SetRootResourceRequest } from "@pulumi/pulumi/proto/engine_pb";
 import { describe, it } from "mocha";
 import { AccountMfa, outscale, Provider } from "../../../sdk";
 import { EC } from "../../support/outscale/account-program";
@@ -25,19 +24,13 @@ const declare = (step: number, isPlugin: boolean) => () => {
     return Promise.resolve();
 };
 
-/** Leaves it to the plugin to set the engine's root resource, as a language other than TypeScript may. */
-function clearRootResource(): Promise<unknown> {
-    return new Promise((resolve) =>
-        pulumi.runtime.getEngine()?.setRootResource(new SetRootResourceRequest(), resolve),
-    );
-}
-
 describe("a change of provider", function () {
     this.timeout(OPENING);
 
     it("finishes together with a replaced and a renamed rule", async function () {
         skipWherePlain(this);
-        const deployment = await openDeployment({ program: declare(1, false) });
+        const environment = { PULUMI_SKIP_CHECKPOINTS: "true" };
+        const deployment = await openDeployment({ program: declare(1, false), environment });
         const { stack, account } = deployment;
         const listRanges = () =>
             account
@@ -59,18 +52,12 @@ describe("a change of provider", function () {
                 return Promise.resolve();
             };
             await assert.rejects(stack.preview({ program: renamed }), /give it the option aliases/);
-            const environment = { PULUMI_SKIP_CHECKPOINTS: "true" };
-            await assert.rejects(
-                stack.preview({ program: declare(2, true), environment }),
-                /without PULUMI_SKIP_CHECKPOINTS/,
-            );
-            await stack.up({ program: () => clearRootResource().then(declare(2, true)) });
+            await stack.up({ program: declare(2, true) });
             assert.deepEqual(listRanges(), ["192.0.2.2/32", OFFICE]);
 
             await stack.command(["config", "set", "pulumi:disable-default-providers", '["*"]']);
             await stack.up({ program: declare(3, false) });
             assert.deepEqual(listRanges(), ["192.0.2.3/32", OFFICE]);
-            await stack.preview({ program: declare(3, false), environment });
         } finally {
             await deployment.close();
         }

@@ -49,6 +49,12 @@ describe("trusting a new root on the real engine", function () {
         return findings.map(({ text }) => text).join();
     }
 
+    const continueWithout = (down: string) =>
+        assert.rejects(
+            stack.up({ program: createProgram([nextRoot], down), continueOnError: true }),
+            /unreachable/,
+        );
+
     before(async function () {
         skipWherePlain(this);
         this.timeout(OPENING);
@@ -80,20 +86,17 @@ describe("trusting a new root on the real engine", function () {
         assert.match(await readFindings(), /has not finished/);
     });
 
-    for (const [down, outcome] of [
-        ["client", "failed"],
-        ["network", "was skipped"],
-    ] as const)
-        it(`has not finished after \`--continue-on-error\`, if a client ${outcome}`, async () => {
-            await assert.rejects(
-                stack.up({ program: createProgram([nextRoot], down), continueOnError: true }),
-                /unreachable/,
-            );
-            assert.match(await readFindings(), /has not finished/);
-        });
+    it("has not finished after `--continue-on-error`, if a client failed", async () => {
+        await continueWithout("client");
+        assert.match(await readFindings(), /has not finished/);
+    });
 
-    it("has finished after a whole deployment", async () => {
+    // Pulumi deletes what a skipped resource still depends on, and then refuses its own state.
+    it("finishes after a client was skipped, with a repair of the state and a whole deployment", async () => {
+        await continueWithout("network");
+        await stack.command(["state", "repair", "--yes"]);
         await stack.up({ program: createProgram([nextRoot]), outputs: false });
         assert.equal(await readFindings(), "");
+        await stack.preview({ program: createProgram([nextRoot]), expectNoChanges: true });
     });
 });

@@ -9,9 +9,13 @@ import { changesOf, openDeployment, OPENING, skipWherePlain } from "../../suppor
 describe("changes of provider", function () {
     this.timeout(OPENING);
 
-    it("finish together with the deletion of a key, a policy, a rule and an authority", async function () {
+    it("finish together with the deletion of a key, a policy, a rule and an authority, without checkpoints", async function () {
         skipWherePlain(this);
-        const deployment = await openDeployment({ program: () => Promise.resolve(), plugin: false });
+        const deployment = await openDeployment({
+            program: () => Promise.resolve(),
+            plugin: false,
+            environment: { PULUMI_SKIP_CHECKPOINTS: "true" },
+        });
         const { stack, account, emulator } = deployment;
         const { endpoint, caFile, region, accessKey: accessKeyId, secretKey: secretKeyId } = emulator;
         const createProvider = (name: string, opts = {}) =>

@@ -33,7 +33,6 @@ describe("a stack whose providers cannot export it", function () {
                 await stack.up({ outputs: false });
                 assert.deepEqual(changesOf(await stack.preview()), {});
                 await assert.rejects(stack.preview({ program: mfa({}, {}, "main") }), /the option aliases/);
-                await assert.rejects(stack.up({ program: () => Promise.resolve() }), /no right to export/);
                 assert.equal(await getsIn(emulator), false);
 
                 const before = other.account.snapshot();

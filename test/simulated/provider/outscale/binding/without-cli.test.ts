@@ -6,11 +6,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { OutscaleAccount } from "../../../../../emulators/outscale";
 import { ACCOUNTS_INPUT, HINTS_INPUT } from "../../../../../provider/engine/engine-names";
 import { getRunState } from "../../../../../provider/outscale/run-state";
-import { trustRecord } from "../../../../../provider/pki/trust-record";
 import { outscale, Provider } from "../../../../../sdk";
 import { revealSecrets } from "../../../../../sdk/testing/values";
 import { EC } from "../../../../support/outscale/account-program";
-import { startProcess } from "../../../../support/outscale/outscale";
 import { useEnvironment, useTemporaryFolders } from "../../../../unit/cleanup";
 import {
     AccountStack,
@@ -186,32 +184,12 @@ describe("AccountMfa", () => {
     });
 });
 
-describe("a deletion", () => {
-    it.each([
-        ["passes if the program has this provider alone", () => rule("new"), /^deleted$/],
-        [
-            "is refused if it has another too",
-            () => [rule("new"), rule("b", { provider: new Provider("shop") })],
-            NO_CLI,
-        ],
-        ["is refused by a former provider", () => rule("b", { provider: new Provider("shop") }), NO_CLI],
-    ])("%s", async (_title, program, expected) => {
-        const stack = await openWithRule();
-        const provider = startProvider(stack);
-        await provider.preview(
-            (await stack.listSteps(program)).filter(({ resource }) => resource.name === "new"),
-        );
-        const before = stack.account.rules().length;
-        expect(await provider.destroy().then(() => "deleted", String)).toMatch(expected);
-        expect(stack.account.rules()).toHaveLength(expected === NO_CLI ? before : before - 1);
-    });
-
-    it("of a record of roots is refused in an update, and passes in a destroy", async () => {
-        const context = { ...startProcess(new OutscaleAccount()).context, client: undefined };
-        const remove = () => trustRecord.delete("trust", { roots: "", lists: [] }, context);
-        context.declared.stack = "prod";
-        await remove();
-        context.declared.findRunningStack = () => Promise.resolve("prod");
-        await expect(remove()).rejects.toThrow(NO_CLI);
-    });
+it("a deletion needs no export, whatever providers the program has", async () => {
+    const stack = await openWithRule();
+    const provider = startProvider(stack);
+    const steps = await stack.listSteps(() => [rule("new"), rule("b", { provider: new Provider("shop") })]);
+    await provider.preview([findStep(steps, "new")]);
+    const before = stack.account.rules().length;
+    await provider.destroy();
+    expect(stack.account.rules()).toHaveLength(before - 1);
 });

@@ -8,7 +8,6 @@ import { loadFromSdk } from "../../../../../provider/engine/classes/internals";
 import { readRunningStack, setRootResource } from "../../../../../provider/engine/classes/root-resource";
 import { outscale } from "../../../../../sdk";
 import { grpc } from "../../../../../sdk/plugin/protocol";
-import { provider } from "../../../../../sdk/serving";
 import { preview } from "../../../../../sdk/testing";
 import { useEnvironment } from "../../../cleanup";
 import { hideMocks } from "../../../components/shared/hide-mocks";
@@ -69,9 +68,8 @@ test.each([undefined, "", "0", "false"])(
     },
 );
 
-test("a provider that does not know the engine's address deletes nothing, unless it is told to go on", async () => {
-    const remove = () => provider("pki:TrustRecord").delete("trust", { roots: "", lists: [] });
-    await expect(remove()).rejects.toThrow("address is unknown");
+test("an unknown address of the engine is not taken for a destroy, unless the run is told to go on", async () => {
+    await expect(readRunningStack(undefined)).rejects.toThrow("address is unknown");
     setVariable("PORTCULLIS_WITHOUT_STATE", "1");
-    await expect(remove()).resolves.toBeUndefined();
+    expect(await readRunningStack(undefined)).toBeUndefined();
 });

@@ -19,12 +19,21 @@ interface Scene {
     /** The description of a second CA. */
     readonly ca?: string;
     readonly held?: readonly string[];
+    /** What the running update has created or reused, and its export does not show. */
+    readonly claimed?: readonly string[];
     readonly pending?: object;
     readonly knownRules?: readonly string[];
 }
 
 /** The state has the CA "ca-1" and its rule "aar-1". */
-async function find({ rule, ca, held = [], pending, knownRules = [] }: Scene): Promise<string[]> {
+async function find({
+    rule,
+    ca,
+    held = [],
+    claimed = [],
+    pending,
+    knownRules = [],
+}: Scene): Promise<string[]> {
     const deployment = {
         resources: ["ca-1", "aar-1", ...held].map(toResource),
         pending_operations: pending && [
@@ -38,6 +47,7 @@ async function find({ rule, ca, held = [], pending, knownRules = [] }: Scene): P
     setVariable("PATH", folder);
     const { context } = startProcess(newAccount());
     context.declared.stack = "s";
+    for (const id of claimed) context.client.claimedIds.add(id);
     const inputs = { plan: "account", description: "p/s account-ca-1" };
     context.declared.add("outscale:Ca", { inputs, last: {} });
     const criteria = { CaIds: ["ca-1"], Cns: [], IpRanges: [] };
@@ -65,6 +75,11 @@ test.each<[string, Scene, string]>([
         { rule: { Description: "Guests" }, pending: { description: "Guests", caIds: ["ca-1"] } },
         "aar-2",
     ],
+    [
+        "a rule of a CA that this update has reused",
+        { rule: { Description: OWN, CaIds: ["ca-2"] }, ca: "p/s account-ca-2", claimed: ["ca-2"] },
+        "aar-2",
+    ],
     ["a CA", { ca: "p/s account-ca-2" }, "ca-2"],
 ])("finds %s", async (_title, scene, id) => {
     expect(await find(scene)).toEqual([id]);
@@ -80,6 +95,7 @@ test.each<[string, Scene]>([
         { rule: { Description: OWN, CaIds: ["ca-2"] }, ca: "p/s account-ca-1" },
     ],
     ["a CA that the state has", { ca: "p/s account-ca-2", held: ["ca-2"] }],
+    ["a CA that this update has reused", { ca: "p/s account-ca-2", claimed: ["ca-2"] }],
     ["somebody else's CA", { ca: "p/s partners" }],
 ])("spares %s", async (_title, scene) => {
     expect(await find(scene)).toEqual([]);
