@@ -1,4 +1,4 @@
-/** Runs Pulumi programs for tests and quickstarts on the real engine, with a local backend and a timeout. */
+/** Runs Pulumi programs for tests and quickstarts on the real engine, with a backend on this machine and a timeout. */
 import type { Deployment, EngineEvent, OutputMap, PulumiFn } from "@pulumi/pulumi/automation";
 import { wrapInlineProgram } from "../../sdk/fleet/inline-program";
 import { isOwnChild, killTree } from "./processes";
@@ -176,10 +176,11 @@ class LocalStack implements EngineStack {
     }
 
     async exportState({ showSecrets = false } = {}): Promise<Deployment> {
-        if (!showSecrets) return readState(this.folder.stateFile);
+        const { stateFile } = this.folder;
+        if (!showSecrets && stateFile !== undefined) return readState(stateFile);
         const { stdout } = await this.execute("export", {}, async () => {
             const exportResult = await this.folder.command(
-                ["stack", "export", "--show-secrets"],
+                ["stack", "export", `--show-secrets=${showSecrets}`],
                 this.timeoutMs,
             );
             if (exportResult.code !== 0) throw new Error(exportResult.stderr);
@@ -191,7 +192,8 @@ class LocalStack implements EngineStack {
 
     async importState(state: Deployment): Promise<void> {
         await this.execute("import", {}, async () => {
-            if (!tryWriteState(this.folder.stateFile, state)) await this.folder.stack.importStack(state);
+            const { stateFile, stack } = this.folder;
+            if (stateFile === undefined || !tryWriteState(stateFile, state)) await stack.importStack(state);
             return undefined;
         });
     }

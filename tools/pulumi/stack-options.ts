@@ -1,6 +1,7 @@
 /** Defines the options of `openStack`, which opens a stack on the real Pulumi engine. */
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import type { PulumiCli } from "./cli";
+import type { CloudBackend } from "./cloud/server";
 import type { StackConfig } from "./config";
 import type { Plugins } from "./plugins";
 
@@ -17,6 +18,8 @@ export interface StackOptions {
     readonly directory: string;
     /** The folder whose node_modules the program and its dynamic resources use. It is never written to. */
     readonly workDir: string;
+    /** The backend, from `startCloudBackend`. Default: a local one in `directory`. */
+    readonly cloud?: CloudBackend;
     readonly config?: StackConfig;
     /** Extra environment variables for the engine and its plugins. */
     readonly environment?: Readonly<Record<string, string>>;

@@ -30,7 +30,8 @@ export interface StackFolder {
     readonly stack: Stack;
     readonly plugins: AttachedPlugins;
     outputs(): Promise<OutputMap>;
-    readonly stateFile: string;
+    /** Undefined unless the backend is local. */
+    readonly stateFile: string | undefined;
     /** Returns the process id of the stack's most recent engine, which may have exited. */
     enginePid(): number | undefined;
     /** Repairs the backend's files after the engine was killed. Call it only while no engine runs. */
@@ -80,6 +81,7 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
     writeEngineLauncher(engineLauncher, options.cli, pidFile);
     const environment = {
         ...buildEngineEnvironment(directory, options.passphrase),
+        ...options.cloud?.environment,
         ...buildAwsIsolationEnvironment(plugins, process.env),
         // Pulumi's language host, `pulumi-language-nodejs`, may be in the CLI's folder.
         PATH: [searchPath, dirname(options.cli.command)].join(delimiter),
@@ -97,10 +99,10 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
         },
         envVars: environment,
     });
-    const statePath = getStateFilePath(directory, options.project, options.stack);
-    const stack = await (existsSync(statePath)
+    const statePath = options.cloud ? undefined : getStateFilePath(directory, options.project, options.stack);
+    const stack = await (statePath !== undefined && existsSync(statePath)
         ? Stack.select(options.stack, workspace)
-        : Stack.create(options.stack, workspace));
+        : Stack[options.cloud ? "createOrSelect" : "create"](options.stack, workspace));
     const command: StackFolder["command"] = (args, timeoutMs, input) =>
         runProgram(engineLauncher, [...args, "--stack", options.stack, "--non-interactive"], {
             cwd: projectFolder,
@@ -110,7 +112,9 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
         });
     const { plain, secret } = splitConfig(options.config ?? {});
     if (Object.keys(plain).length > 0) {
-        const settings = await workspace.stackSettings(options.stack);
+        // A new stack has the file only if a passphrase encrypts its secrets.
+        const hasFile = existsSync(join(projectFolder, `Pulumi.${options.stack}.yaml`));
+        const settings = hasFile ? await workspace.stackSettings(options.stack) : {};
         await workspace.saveStackSettings(options.stack, {
             ...settings,
             config: { ...settings.config, ...plain },
@@ -127,7 +131,10 @@ export async function prepareStackFolder(options: StackOptions): Promise<StackFo
             launchers: join(directory, "bin"),
             project: projectFolder,
         }),
-        outputs: () => readDecryptedOutputs(statePath, command),
+        outputs: () =>
+            statePath === undefined
+                ? workspace.stackOutputs(options.stack)
+                : readDecryptedOutputs(statePath, command),
         stateFile: statePath,
         enginePid: () => readPid(pidFile),
         writeFiles: (files) => {

@@ -11,6 +11,7 @@ import {
     type RunningEmulator,
 } from "../../../emulators/outscale";
 import { findPulumi } from "../../../tools/pulumi/cli";
+import type { CloudBackend } from "../../../tools/pulumi/cloud/server";
 import type { StackConfig } from "../../../tools/pulumi/config";
 import { openStack, type EngineStack, type RunResult } from "../../../tools/pulumi/engine";
 import type { Plugins } from "../../../tools/pulumi/plugins";
@@ -54,6 +55,8 @@ export interface DeploymentOptions {
     readonly config?: (emulator: RunningEmulator) => StackConfig;
     readonly environment?: Readonly<Record<string, string>>;
     readonly plugins?: Plugins;
+    /** In place of the local backend. */
+    readonly cloud?: CloudBackend;
     /** Milliseconds that any run may take. */
     readonly timeoutMs?: number;
     /** "test" unless given. */
@@ -135,6 +138,7 @@ export async function openDeployment(options: DeploymentOptions): Promise<Deploy
                 ...options.environment,
             },
             ...(options.plugins === undefined ? {} : { plugins: options.plugins }),
+            ...(options.cloud && { cloud: options.cloud }),
             ...(options.timeoutMs === undefined ? {} : { timeoutMs: options.timeoutMs }),
         });
         return {
