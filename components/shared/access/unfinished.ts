@@ -9,6 +9,7 @@ import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { Context } from "../component";
+import { differsFrom, digestInputs } from "../drift/digests";
 import { digestValue } from "../drift/grant-values";
 import { findDeployed, resolveInputs, type Grant } from "../drift/grants";
 import type { GrantWrites } from "../drift/writes";
@@ -17,6 +18,13 @@ import type { Examined } from "./left-out";
 import { isSameObject, type FindKind, type GrantKind, type Properties } from "./services";
 
 type LookupContext = Pick<Context, "name" | "parent" | "readResources">;
+
+/** A grant's outputs around this run's step, and the digests of its inputs. */
+interface States {
+    readonly before: Properties;
+    readonly after: Properties;
+    readonly inputs?: Readonly<Record<string, string | undefined>>;
+}
 
 /**
  * Compares the service with the grants as the engine has them after this run's steps. So a refresh of any kind counts,
@@ -32,8 +40,9 @@ export async function findStaleGrants(
     const found = examined.map(async ({ grant, outputs }) => {
         const [write, deployed] = [findDeployed(grant, pending), findDeployed(grant, children)];
         if (!write || !deployed || !outputs || writes.isCreated(grant)) return [];
-        const states = { before: writes.findRefreshed(grant) ?? outputs, after: outputs };
-        const read = () => readAgain(context, grant, states.before);
+        const before = writes.findRefreshed(grant) ?? outputs;
+        const states = { before, after: outputs, inputs: await digestInputs(grant) };
+        const read = () => readAgain(context, grant, before);
         const properties = await compareWithService(write, states, await findKind(grant.type), read);
         // A preview does not store a new name.
         const urn = pulumi.runtime.isDryRun() ? deployed.urn : await resolveUrn(grant.resource.urn);
@@ -48,10 +57,18 @@ export async function findStaleGrants(
  */
 export async function compareWithService(
     write: Write,
-    { before, after }: Readonly<Record<"before" | "after", Properties>>,
+    { before, after, inputs = {} }: States,
     kind: GrantKind | undefined,
     read: () => Promise<Properties>,
 ): Promise<readonly string[] | undefined> {
+    // A failed write leaves its values in the state. Vault's provider then takes them for written, and reads the old ones.
+    const unwritten = write.properties.filter(
+        (key) =>
+            inputs[key] === digestValue(before[key]) &&
+            !hasUnknown(after[key]) &&
+            differsFrom(inputs[key], after[key]),
+    );
+    if (unwritten.length > 0) return unwritten;
     const kept = write.properties.filter((key) => digestValue(before[key]) === digestValue(after[key]));
     if (kept.length === 0 && write.properties.length > 0) return undefined;
     const listDifferent = (live: Properties): string[] =>

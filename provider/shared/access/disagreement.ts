@@ -29,7 +29,7 @@ export function disagreementError(
             const { name } = parseUrn(urn);
             return properties.length === 0
                 ? `${name} was deleted, but is still in the state.`
-                : `${name} differs from the state in ${joinNames(properties)}.`;
+                : `${name} did not match the state in ${joinNames(properties)}.`;
         }),
     ];
     const refresh = [

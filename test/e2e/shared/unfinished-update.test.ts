@@ -78,7 +78,6 @@ describe("an unfinished update of Vault", function () {
         calls.reset({ name: `PUT ${ROLE}` });
         await assert.rejects(up("10m"), /Code: 403/);
         calls.reset();
-        await readCommand(up("10m"));
         const command = await readCommand(up("10m"));
         assert.match(command, /^pulumi refresh --yes --stack test --target '[^']+::pki-cert-manager'$/);
         await runPrintedCommand(vault, command);

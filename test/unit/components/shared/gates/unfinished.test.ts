@@ -180,6 +180,19 @@ describe("the service", () => {
         expect(await compareWithService(WRITE, rewritten, toKind(), answer("other"))).toBeUndefined();
     });
 
+    test("disagrees if the provider's retry has only read the old value back", async () => {
+        const inputs = { assumeRolePolicy: digestValue("new") };
+        const compare = (before: string, after: string) =>
+            compareWithService(
+                WRITE,
+                { before: trusting(before), after: trusting(after), inputs },
+                toKind(trusting(after)),
+                answer(after),
+            );
+        expect(await compare("new", "old")).toEqual(WRITE.properties);
+        expect([await compare("old", "new"), await compare("new", "new")]).toEqual([undefined, undefined]);
+    });
+
     test("shows that an object was deleted", async () => {
         expect(await compareWithService(toWrite(), kept, toKind(), answer("new"))).toEqual([]);
     });
@@ -216,7 +229,7 @@ test("the stop has one command, which names only what differs", () => {
     expect(disagreementError("sso", "organization/shop/prod", stale, leftovers).message).toBe(
         `An update of "sso" failed or was cut short while it wrote to the service:
   sso-new was created, but is not in the state.
-  sso-ci differs from the state in assumeRolePolicy.
+  sso-ci did not match the state in assumeRolePolicy.
 Run this command with the stack's credentials, which touches nothing else, and then repeat the update:
   aws iam delete-role --role-name new && pulumi refresh --yes --stack prod --target '${URN}'`,
     );
