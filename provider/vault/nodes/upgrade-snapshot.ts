@@ -1,7 +1,6 @@
 /** Saves a snapshot of a Vault cluster before its nodes are replaced. A failure stops the upgrade. */
 import { resolve } from "node:path";
 import { z } from "zod";
-import { WITHOUT_STATE } from "../../engine/engine-names";
 import type { Context } from "../../engine/resource";
 import { adviseOnFile, getSystemCode } from "../../shared/error-code";
 import { PortcullisError } from "../../shared/errors";
@@ -121,7 +120,7 @@ function explainFailure(error: unknown, { cluster }: Cluster, { folder }: Snapsh
         code,
         property: "upgrades.snapshotFolder",
         problem: `No snapshot could be saved before the upgrade, so no node was replaced. ${problem}`,
-        remedy: `${remedy} To go on without a snapshot, as when the upgrade repairs a Vault that is down, run once with ${SKIP_SNAPSHOT_VARIABLE}=${cluster}. If that run needs a refresh, which fails while Vault is down, set ${WITHOUT_STATE}=1 too.`,
+        remedy: `${remedy} To go on without a snapshot, as when the upgrade repairs a Vault that is down, run once with ${SKIP_SNAPSHOT_VARIABLE}=${cluster}.`,
         cause: error,
     });
 }

@@ -75,8 +75,7 @@ describe("a stack on a backend with the old layout", function () {
         };
         await failureOf(stack.up({ ...run("ada"), environment })).finally(() => aws.close());
         assert.deepEqual(await readStatus(), ["attention", "ada", "eve"]);
-        assert.match((await failureOf(stack.up(run("ada")))).message, /"sso" did not finish/);
-        assert.match((await stack.up({ ...run("ada"), refresh: true })).stdout, /- eve: .*unfinished/);
+        assert.match((await stack.up(run("ada"))).stdout, /- eve: /);
         assert.deepEqual(await readStatus(), ["ok", "ada"]);
         await stack.preview({ ...run("ada"), expectNoChanges: true });
     });

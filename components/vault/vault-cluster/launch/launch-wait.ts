@@ -35,7 +35,7 @@ export async function waitForLaunch(options: LaunchWaitOptions): Promise<void> {
                     `    aws autoscaling describe-scaling-activities ${groupFlags}`,
                     "  If none is recent, AWS may have suspended launches after a day of failures. To resume them:",
                     `    aws autoscaling resume-processes ${groupFlags}`,
-                    "  Then run `pulumi up --refresh`.",
+                    "  Then run `pulumi up`.",
                 ].join("\n"),
             });
         }

@@ -232,7 +232,6 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             "access",
             "join",
             "leave",
-            "leftover-check",
             "release",
             "service-version",
             "tls-check",

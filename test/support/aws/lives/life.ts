@@ -88,9 +88,8 @@ export function describeLife<Facts>(life: Life<Facts>): void {
         /** Without providers: a refused `destroy` drops the engine's own, which no resource uses. */
         async function listUrns(): Promise<string[]> {
             const urns = JSON.stringify(await stack.exportState()).match(/(?<="urn":")[^"]+/g) ?? [];
-            // A gate looks up its grants after a failure, and after moto has refused to restore a document.
-            // A component looks for the refresh after an update that did not finish. No run reads these answers again.
-            return urns.filter((urn) => !/::pulumi:providers:|:(inputs|failures|refresh)$/.test(urn)).sort();
+            // A gate may look up its grants after a failure. No run reads these answers again.
+            return urns.filter((urn) => !/::pulumi:providers:|:lookup-/.test(urn)).sort();
         }
 
         function assertNothingReplaced({ resources }: RunResult): void {

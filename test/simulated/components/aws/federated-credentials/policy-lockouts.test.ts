@@ -8,6 +8,7 @@ import { FederatedCredentials } from "../../../../../components/aws/federated-cr
 import { findStrandedRoles } from "../../../../../components/aws/federated-credentials/stack-policies/stranded-roles";
 import { readStoredAccess } from "../../../../../components/shared/access/stored-access";
 import { simulate } from "../../../../support/shared/ordinary/simulate";
+import { revealSecrets } from "../../../../../sdk/testing/values";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 
 beforeEach(() => {
@@ -155,7 +156,7 @@ test("a role does not get a new boundary that leaves it nothing", async () => {
     };
     const stack = await deployAsRole(declare());
     expect(await update(stack, declare(QUEUES))).toEqual({
-        refusal: expect.stringContaining('The role "deploy" is unchanged'),
+        refusal: expect.stringContaining("would lock out everybody"),
         written: ["limit"],
     });
     expect(await update(stack, declare(FILES))).toEqual({ refusal: "", written: ["limit", "ci-deploy"] });
@@ -369,6 +370,8 @@ describe("the deployer's right to write policies", () => {
         const { state: written } = await simulate(new Map(), declare(FILES, false));
         const children = [...state.values()].map((each) => ({
             ...each,
+            outputs: revealSecrets(each.outputs),
+            secretNames: [],
             suffix: each.name.slice("ci-".length),
         }));
         const [policy] = [...written.values()].filter(({ name }) => name === "own");

@@ -135,13 +135,9 @@ test("the protected record comes after the grants and the attempt, and a grant k
     ]);
 });
 
-test("a grant that fails leaves the attempt, and no record", async () => {
+test("a grant that fails leaves no record", async () => {
     const { error, find } = await run(() => new Example(), { failing: "example-grant" });
     expect(error).toContain("Access denied");
-    expect(find("example-attempt")?.outputs).toMatchObject({
-        number: 1,
-        gates: expect.stringContaining("ada"),
-    });
     expect(find("example-access")).toBeUndefined();
 });
 

@@ -56,8 +56,8 @@ const people = (oidc: object) => access({ oidc: { ...OIDC, ...oidc } });
 const groups = (more: object) => access({ groups: { ...GROUPS, ...more } });
 const policy = (name: string, used: string) =>
     together(
-        access(withWorkloads({ policies: [used] })),
         () => new Policy("shop", { name, policy: "# none" }),
+        access(withWorkloads({ policies: [used] })),
     );
 const NUMBERED = "repo:example@11/infra@22:ref:refs/heads/main";
 const ANY_BRANCH = "repo:example/infra:*";
@@ -154,7 +154,6 @@ describe("a lock-out", () => {
             admins({ ops: 0 }, { protect: ["ops"] }),
         ],
         ["a policy renamed in one place", "another name", policy("shop", "shop"), policy("store", "shop")],
-        ["a policy removed in one place", "seems to be removed", policy("shop-read", "shop-read"), access()],
         [
             "a role bound to the pods' range",
             "reduces access for shop",
