@@ -176,13 +176,15 @@ describe("an unfinished update of AWS", function () {
         assert.doesNotMatch((await up(declare("s3:*", { free: { subjects: ["bob"] } }))).stdout, /taken/);
     });
 
-    it("leaves a valid state if `--exclude` names a new child", async () => {
-        const inlinePolicies = { work: allow("ec2:*"), more: allow("sqs:*") };
-        const program = declare("s3:*", {
-            ops: { subjects: ["bob"], inlinePolicies },
-            free: { subjects: ["bob"] },
-        });
-        const exclude = ["**::sso-ops-more-policy"];
+    it("leaves a valid state if `--exclude` names a new child, and narrows no policy before it", async () => {
+        const declareWith = (work: string) =>
+            declare("s3:*", {
+                ops: { subjects: ["bob"], inlinePolicies: { work: allow(work), more: allow("sqs:*") } },
+                free: { subjects: ["bob"] },
+            });
+        const [program, exclude] = [declareWith("ec2:*"), ["**::sso-ops-more-policy"]];
+        await assert.rejects(up(declareWith("ec2:Describe*"), { exclude }), /must exist first/);
+        assert.doesNotMatch(await readPolicy("ops"), /Describe/);
         await assert.rejects(up(program, { exclude }), /leaves out the change of sso-ops-more-policy/);
         await up(program);
     });
