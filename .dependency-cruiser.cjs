@@ -43,7 +43,7 @@ const ACROSS = [
     "releases/recorded-stack.ts", // and so has each recorded one
     "releases/names.ts", // lists the flags of all commands
     "releases/(receipts|shares|sign-ins|ssh-table|vault-example).ts", // record what each capability stores
-    "releases/(gate-servers|released-stacks).ts", // start the servers of recorded stacks
+    "releases/(gate-checks|gate-servers|released-stacks|unfinished-stack).ts", // start the servers of recorded stacks
     "releases/reference/(inputs|record).ts", // record what each capability declares
     "components/gate-arguments.ts", // has arguments for every gate
     "components/refactored-wrapper.ts", // wraps a gate of AWS

@@ -11,6 +11,7 @@ import { recordReferencePrograms } from "../test/support/shared/releases/referen
 import { programsOf, releaseOf, releasesWith, type Release } from "../test/support/shared/releases/releases";
 import { NAMES_FILE, recordShownNames } from "../test/support/shared/releases/shown-names";
 import { recordStoredFormats } from "../test/support/shared/releases/stored-formats";
+import { recordUnfinishedStack } from "../test/support/shared/releases/unfinished-stack";
 
 /** Copies the previous release's test programs to the new release, unless it already has programs. */
 function copyPrograms({ folder, name: releaseName }: Release): void {
@@ -84,6 +85,8 @@ async function main(): Promise<void> {
         await recordGateStack(stack);
         console.log(`Recorded the stack ${stack.name}.`);
     }
+    await recordUnfinishedStack(release);
+    console.log("Recorded the stack unfinished.");
     await recordStoredFormats(release);
     await recordReferencePrograms(release);
     // Only the last release's programs must keep working.

@@ -23,49 +23,7 @@ const LIMIT = 120_000;
  * "<type> <name> inputs <property>". Nothing here excuses a deleted or renamed resource, and only `replacesNodes` new
  * Vault nodes.
  */
-const INTENDED: readonly IntendedDifference[] = [
-    {
-        path: /:NodeRelease vault-release inputs snapshot$/,
-        reason: "ProductionVault saves a snapshot before it upgrades.",
-    },
-    {
-        path: /:LaunchTemplate \S+ inputs (userData|tagSpecifications 1 tags portcullis:release$)|:NodeRelease \S+ inputs content$|-service-version inputs secretString/,
-        reason: "Nodes serve until the balancer has let go of them, and send their audit log by default.",
-        replacesNodes: true,
-    },
-    {
-        path: /vault-api inputs deregistrationDelay$|vault-role-policy inputs policy json Statement [04] Action$/,
-        reason: "A leaving node is drained for longer, and its agent watches and starts that.",
-    },
-    {
-        path: /:NodeRelease \S+ inputs settings audit$/,
-        reason: 'The audit log of a cluster in mode "ha" outlives its nodes.',
-    },
-    {
-        path: /:Group vault-group inputs mixedInstancesPolicy instancesDistribution onDemandBaseCapacity$/,
-        reason: "One on-demand node keeps the data when all spot capacity is lost.",
-    },
-    {
-        path: /vault-key inputs multiRegion$|vault-(tls|service) inputs kmsKeyId$|vault-role-policy inputs policy json Statement 1 Resource 0$/,
-        reason: "A new seal key can be replicated, and so has another id. A deployed one stays: see seal.test.ts.",
-    },
-    {
-        path: /:RolePolicy (vault-backup-prune|drilled-prune|drilled-drill)-policy inputs policy json Statement( 4 Resource 0)?$/,
-        reason: "Prune reads manifests and receipts, and each snapshot has its own receipt.",
-    },
-    {
-        path: /:CronJob (vault-backup|drilled|elsewhere)-\w+-job inputs .* containers 0 env$/,
-        reason: "The jobs name their backup in PORTCULLIS_SNAPSHOT_SAVED_BY.",
-    },
-    {
-        path: /^aws:iam\/role:Role \S+ inputs forceDetachPolicies$/,
-        reason: "A policy that an interrupted update has left does not block the deletion of its role.",
-    },
-    {
-        path: /:Gateway \S+ inputs metadata annotations$/,
-        reason: "A Gateway has no issuer annotation, because its Certificates are declared.",
-    },
-];
+const INTENDED: readonly IntendedDifference[] = [];
 
 beforeEach(() => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();

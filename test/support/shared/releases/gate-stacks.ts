@@ -95,7 +95,8 @@ export function withGateStack(
     });
 }
 
-async function withServers(
+/** Starts the servers of a stack for some work, which opens the stack. */
+export async function withServers(
     test: Skippable,
     recorded: GateStack,
     work: (workplace: Workplace) => Promise<void>,

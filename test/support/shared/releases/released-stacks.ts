@@ -14,7 +14,7 @@ import { filesBelow } from "../secrets";
 import { foundOrSkip, type Skippable } from "../skip";
 import { withRecordedStack, type RecordedStack } from "./recorded-stack";
 import { isLastRelease, programsOf, releasesWith } from "./releases";
-import { countResources, readRecordedTypes } from "./stack-record";
+import { countResources } from "./stack-record";
 import { assertProtectedUntil, forceDestroy, listChanges, upgradeStack } from "./upgrade";
 
 const ROOT = resolve(__dirname, "../../../..");
@@ -39,23 +39,13 @@ export const STACKS: readonly ReleasedStack[] = releasesWith("programs.ts").flat
     }));
 });
 
-/**
- * Chooses all stacks of the last release, "session" of each other one, and the oldest stack with each other type of
- * resource. "remote" counts as a type, because only there does the plugin construct a component.
- */
-export function chooseStacksForCi(): readonly ReleasedStack[] {
-    const listKinds = ({ name, folder }: ReleasedStack): readonly string[] =>
-        name === "remote" ? [...readRecordedTypes(folder), name] : readRecordedTypes(folder);
-    const chosen = STACKS.filter(({ name, isOfLastRelease }) => name === "session" && !isOfLastRelease);
-    for (const stack of STACKS) {
-        const covered = new Set(chosen.flatMap(listKinds));
-        if (listKinds(stack).some((kind) => !covered.has(kind))) chosen.push(stack);
-    }
-    return [...new Set([...chosen, ...STACKS.filter(({ isOfLastRelease }) => isOfLastRelease)])];
-}
+/** The rehearsal opens the others. */
+export const STACKS_IN_CI = STACKS.filter(
+    ({ title, isOfLastRelease }) => isOfLastRelease || title === "session of 0.1.0",
+);
 
 /** The stack that CI moves to the plugin. The rehearsal moves the others. */
-export const MOVED_IN_CI = "readme of 0.1.0";
+export const MOVED_IN_CI = `session of ${String(releasesWith("programs.ts").at(-1)?.name)}`;
 
 /**
  * How many resources the first `up` updates in the state; all other stacks preview no change. Since 0.1.0,

@@ -93,10 +93,6 @@ function listTypes({ deployment }: StackState): string[] {
     return resources.filter(({ urn }) => !DEFAULT_PROVIDER.test(urn)).map(({ type }) => type);
 }
 
-export function readRecordedTypes(folder: string): readonly string[] {
-    return listTypes(readRecord(folder).stack);
-}
-
 export async function countResources(stack: EngineStack): Promise<number> {
     return listTypes(await stack.exportState()).length;
 }
