@@ -22,6 +22,7 @@ import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
 import { leavingOpenBao, leavingVault } from "./vault/leaving";
 import { federationGrowth, federationPolicyEdit, federationPreview, federationState } from "./federation";
+import { federationUp } from "./federation-up";
 
 const BENCHMARKS: readonly Benchmark[] = [
     providerBytes,
@@ -31,6 +32,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     previewPlugin,
     federationPreview,
     federationState,
+    federationUp,
     federationPolicyEdit,
     ...federationGrowth,
     refreshCalls,

@@ -4,12 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
 import { startOutscaleEmulator, type RunningEmulator } from "../emulators/outscale";
+import { ensureLanguageHost } from "../test/support/shared/sdk/language-host";
 import type { Progress } from "../tools/progress";
 import { findPulumi } from "../tools/pulumi/cli";
 import type { StackConfig } from "../tools/pulumi/config";
-import { openStack, type EngineStack } from "../tools/pulumi/engine";
+import { openStack, type EngineStack, type StackOptions } from "../tools/pulumi/engine";
 import { writeRealisticLaunchers } from "./launchers";
-import { NO_PLUGINS, type Plugins } from "../tools/pulumi/plugins";
+import { NO_PLUGINS } from "../tools/pulumi/plugins";
 
 /** The Pulumi project name of all benchmark stacks. */
 export const PROJECT = "portcullis-bench";
@@ -47,7 +48,10 @@ export class Scope {
             emulator,
             plugins = NO_PLUGINS,
             directory = this.createFolder(),
-        }: { emulator?: RunningEmulator; directory?: string; plugins?: Plugins } = {},
+            asProject,
+        }: { emulator?: RunningEmulator } & Partial<
+            Pick<StackOptions, "directory" | "plugins" | "asProject">
+        > = {},
     ): Promise<EngineStack> {
         const cli = await findPulumi({ progress: this.progress });
         const stack = await openStack({
@@ -58,10 +62,12 @@ export class Scope {
             workDir: process.cwd(),
             cli,
             plugins,
+            ...(asProject && { asProject }),
             ...(emulator && { config: toStackConfig(emulator) }),
         });
         // `openStack` writes fast provider launchers for tests. Replace them, because they would distort the timings.
         writeRealisticLaunchers(join(directory, "bin"));
+        if (asProject) ensureLanguageHost(directory, cli);
         this.#cleanups.push(() => void stack.kill());
         return stack;
     }
