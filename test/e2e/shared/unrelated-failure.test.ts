@@ -11,6 +11,7 @@ import { OfflineAuthority, VaultCluster } from "../../../sdk/vault";
 import { ACCOUNT, EC, OFFICE } from "../../support/outscale/account-program";
 import { shapeOf } from "../../support/outscale/staged-account";
 import { configFor, openDeployment } from "../../support/shared/deployment";
+import { EXISTING } from "../../support/unrelated-failure/aws-objects";
 import { CLIENT_RANGES, describeSweep, SWEPT, type Version } from "../../support/unrelated-failure/sweep";
 import { clusterArgs, tlsFiles, type TlsFixture } from "../../support/vault/cluster/cluster-arguments";
 import { exportResources } from "../../support/vault/vault-access-program";
@@ -31,7 +32,7 @@ function declareOnAws(version: Version, tls: TlsFixture): void {
         },
         protect: ["deploy"],
     });
-    const roles = { master: "master", [`spare-${version}`]: `spare-${version}` };
+    const roles = { master: `${EXISTING}-master`, [`spare-${version}`]: `${EXISTING}-${version}` };
     const ssh = { address: "public" as const, protect: ["master"] };
     new SshKeyRotation("keys", { ...ssh, user: "ec2-user", readers: roles });
     new SshCertificates("certificates", {

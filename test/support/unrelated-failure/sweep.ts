@@ -114,8 +114,6 @@ class Sweep {
             program,
             outputs: false,
             onEvent: (event) => interruption?.observe(event),
-            refresh:
-                process.env.TEMP_REFRESH === "1" && interruption === undefined && this.#references.size === 2,
         });
         this.#deployed = version;
         return result;

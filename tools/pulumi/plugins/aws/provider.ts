@@ -200,6 +200,8 @@ export function invoke(token: string, inputs: unknown, region: string) {
         case "aws:lb/getLoadBalancer:getLoadBalancer":
         case "aws:lb/getTargetGroup:getTargetGroup":
         case "aws:s3/getBucketPolicy:getBucketPolicy":
+        case "aws:vpc/getSecurityGroupRule:getSecurityGroupRule":
+        case "aws:vpc/getSecurityGroupRules:getSecurityGroupRules":
             return {};
         case "aws:cloudhsmv2/getCluster:getCluster": {
             const { clusterId } = asProperties(args);
