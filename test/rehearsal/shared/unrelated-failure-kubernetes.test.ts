@@ -90,7 +90,7 @@ describeSweep("Kubernetes", async (surroundings) => {
             declareOnKubernetes(version, cluster.kubeconfig, certificatePem);
         },
         async readServices() {
-            for (const { type, urn, inputs } of await exportResources(stack))
+            for (const { type, urn, inputs = {} } of await exportResources(stack))
                 if (type.startsWith("kubernetes:")) names.set(urn, getObjectName(inputs));
             const objects = [...names].map(async ([urn, name]) => {
                 const found = await cluster.client.read(name);
