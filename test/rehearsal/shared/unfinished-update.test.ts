@@ -70,6 +70,9 @@ describe("an update that did not finish, on AWS's provider", function () {
 
     it("leaves a lost role to Pulumi's warning if the component has left the program", async () => {
         await kill("CreateRole ci", () => gate.stack.up(inNode("ada")));
-        assert.match((await gate.stack.up(toRun(() => undefined))).stdout, /sso-ci, interrupted while creating/);
+        assert.match(
+            (await gate.stack.up(toRun(() => undefined))).stdout,
+            /sso-ci, interrupted while creating/,
+        );
     });
 });
