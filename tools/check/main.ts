@@ -98,13 +98,14 @@ async function runRehearsalPart(part: Plan): Promise<Counts> {
     if (setup.failed.length > 0) return setup;
     const name = `rehearsal ${part.capabilities.join(" ")}`;
     const { inJestWithSeed, withSeed, onOlderPulumi } = selectRepeats(part.candidates);
+    const random = describeRun(`${name}, random unit tests`, inJestWithSeed);
     const older = describeRun(
         `${name}, Pulumi ${OLDER_PULUMI.version}`,
         sortLongestFirst(onOlderPulumi),
         2 * CORES,
     );
     return sumCounts([
-        await runJest(describeRun(`${name}, random unit tests`, inJestWithSeed)),
+        await runJest({ ...random, environment: { PORTCULLIS_ALL_ARGUMENTS: "1" } }),
         await runMocha(describeRun(name, sortLongestFirst([...part.tests, ...withSeed]), 2 * CORES)),
         await runMocha({ ...older, environment: { PORTCULLIS_OLDER_PULUMI: "1" } }),
     ]);

@@ -1,8 +1,12 @@
 /** Finds the grants that a run has left as they were, although the program changes them (docs/adr/0083). */
 import * as pulumi from "@pulumi/pulumi";
+import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { getProperty } from "../../../provider/engine/inputs";
 import { ignoreIf, PortcullisError } from "../../../provider/shared/errors";
 import { mapValues } from "../../../provider/shared/group-by";
+import { tryParseJson } from "../../../provider/shared/json";
 import { valueIfKnown, resolveUrn } from "../arguments/plain-values";
+import type { ComponentContext } from "../component-context";
 import { digestInputs, isChanged, type GrantDigest } from "../drift/digests";
 import { ACCESS_PROPERTIES, digestValue } from "../drift/grant-values";
 import { findDeployed, type Grant } from "../drift/grants";
@@ -28,7 +32,31 @@ export interface Examined {
 }
 
 /** Pulumi answers for a grant that `--target` or `--exclude` skips as for one that it has updated, but with old outputs. */
-export async function examineGrant(grant: Grant, last: LastUpdate, writes: GrantWrites): Promise<Examined> {
+export async function examineGrants(
+    { name, parent }: Pick<ComponentContext, "name" | "parent">,
+    grants: readonly Grant[],
+    last: LastUpdate,
+    writes: GrantWrites,
+): Promise<readonly Examined[]> {
+    const examined = await Promise.all(grants.map((grant) => examineGrant(grant, last, writes)));
+    const findUrn = ({ grant }: Examined): string => findDeployed(grant, last.children)?.urn ?? "";
+    const urns = examined.filter(({ stale }) => stale.length > 0).map(findUrn);
+    if (urns.length === 0) return examined;
+    const stored = await lookUpHoldings(`${name}:inputs`, urns, parent);
+    // If an update has stored the input and written nothing, the provider takes it for another spelling of the old one.
+    const checked = examined.map(async (each) => {
+        const [inputs, kept] = [
+            await digestInputs(each.grant),
+            tryParseJson(stored[findUrn(each)]?.inputs ?? ""),
+        ];
+        const isRespelt = (key: string): boolean =>
+            getProperty(kept, key) !== null && digestValue(getProperty(kept, key)) === inputs[key];
+        return { ...each, stale: each.stale.filter((key) => kept === undefined || !isRespelt(key)) };
+    });
+    return Promise.all(checked);
+}
+
+async function examineGrant(grant: Grant, last: LastUpdate, writes: GrantWrites): Promise<Examined> {
     const [known, pending] = [findDeployed(grant, last.digests ?? []), findDeployed(grant, last.pending)];
     const before = findDeployed(grant, last.children)?.outputs;
     const hasId = (await valueIfKnown(grant.resource.id)) !== undefined;

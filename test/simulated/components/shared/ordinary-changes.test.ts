@@ -1,5 +1,6 @@
 /** Every component through ordinary changes of a deployed stack, argument by argument, as their description lists them. */
 import assert from "node:assert/strict";
+import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
@@ -26,6 +27,7 @@ import {
     findSpread,
 } from "../../../support/shared/ordinary/rules";
 import { findSample } from "../../../support/shared/ordinary/samples";
+import { SEED } from "../../../support/shared/seed";
 import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
 import { classOf } from "../../../unit/components/shared/declare";
 import {
@@ -60,6 +62,14 @@ afterAll(removeMaterial);
 afterAll(() => void jest.restoreAllMocks());
 
 const TIMEOUT_MS = 300_000;
+
+/** CI tries a fifth of the arguments, and the rehearsal all. */
+function isDrawn(key: string): boolean {
+    return (
+        process.env.PORTCULLIS_ALL_ARGUMENTS === "1" ||
+        hash("sha256", `${SEED} ${key}`, "buffer").readUInt8() % 5 === 0
+    );
+}
 
 describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
     const matches = (table: object, key: string): boolean =>
@@ -105,7 +115,12 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         for (const program of subject().programs) {
             for (const position of listPositions(program, { of: ARGUMENTS[kind] ?? {} }, sample)) {
                 const { key, path, isOptional } = position;
-                if (isUntried(key) || (isOptional ? optional : positions).has(key)) continue;
+                if (
+                    isUntried(key) ||
+                    !isDrawn(`${kind}.${key}`) ||
+                    (isOptional ? optional : positions).has(key)
+                )
+                    continue;
                 const { refusal } = await deploy(position.program);
                 if (refusal !== undefined) refusals.set(key, refusal);
                 if (refusal !== undefined) continue;

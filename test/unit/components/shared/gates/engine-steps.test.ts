@@ -3,6 +3,7 @@ import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ACCESS_PROPERTIES } from "../../../../../components/shared/drift/grant-values";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/state/exported-state";
+import { SIGNATURE_KEY } from "../../../../../provider/engine/state/exported-state";
 import { findHoldings } from "../../../../../provider/engine/state/stack-export";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 import { Run } from "../../../../../sdk/testing/run";
@@ -386,9 +387,12 @@ describe("a replacement", () => {
         expect(changes.map(({ name }) => name)).toEqual(["gate-access"]);
     });
 
-    test("that is half done shows in the state's export", () => {
-        expect(findHoldings(["urn"], [{ urn: "urn", type: "", pendingReplacement: true }])).toMatchObject({
-            urn: { isDeleted: true },
+    test("that is half done shows in the state's export, which hands over no secret", () => {
+        const inputs = { role: "deploy", policy: { [SIGNATURE_KEY]: "secret", ciphertext: "v1:" } };
+        expect(
+            findHoldings(["urn"], [{ urn: "urn", type: "", inputs, pendingReplacement: true }]),
+        ).toMatchObject({
+            urn: { isDeleted: true, inputs: '{"role":"deploy","policy":null}' },
         });
     });
 });
