@@ -139,7 +139,6 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         recoveryShares secretsManager serverName shareGeneration`,
     "vault:NodeRelease": `refreshes settings snapshot`,
     "shared:AccessRecord": `attempt grantValues history secretAccess secretGrantValues secretRevision`,
-    "shared:LeftoverCheck": `spared`,
     "aws:CliProfile": `adopt askpass cache caFile command duration path providerArn region`,
     "cloudhsm:QuorumPolicy": `allowLockout requesterMayApprove`,
     "cloudhsm:ApprovedOperation": `manifest`,

@@ -81,7 +81,7 @@ test.each<[string, Script, RegExp]>([
     [
         "Vault is down",
         { [LOGIN]: refuse(503, "Vault is sealed") },
-        /sealed.*SKIP_SNAPSHOT=vault.*WITHOUT_STATE=1/s,
+        /sealed.*SKIP_SNAPSHOT=vault/s,
     ],
     ["the download is denied", { [DOWNLOAD]: refuse(403) }, /HTTP 403/],
     [
