@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, getFullStackName, hasRealEngine } from "../../../provider/engine/classes/engine";
 import { mayGoWithoutState, WITHOUT_STATE } from "../../../provider/engine/engine-names";
 import type { Attempt } from "../../../provider/shared/access/attempt";
-import { disagreementError } from "../../../provider/shared/access/disagreement";
+import { disagreementError } from "../../../provider/shared/text/disagreement";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import type { Context } from "../component";

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { fetchProvider, toProvider } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { Write } from "../../../provider/shared/access/attempt";
-import type { Leftover, StaleGrant } from "../../../provider/shared/access/disagreement";
+import type { Leftover, StaleGrant } from "../../../provider/shared/text/disagreement";
 import { mapValues } from "../../../provider/shared/group-by";
 import { maskArguments } from "../../../provider/shared/text/mask-arguments";
 import { resolveUrn } from "../arguments/plain-values";

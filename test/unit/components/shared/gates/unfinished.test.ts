@@ -13,7 +13,7 @@ import { compareWithService, findLeftovers } from "../../../../../components/sha
 import { digestValue } from "../../../../../components/shared/drift/grant-values";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import type { Attempt, Write } from "../../../../../provider/shared/access/attempt";
-import { disagreementError } from "../../../../../provider/shared/access/disagreement";
+import { disagreementError } from "../../../../../provider/shared/text/disagreement";
 
 const ROLE = "aws:iam/role:Role";
 const GRANT = { type: ROLE, suffix: "ci" };

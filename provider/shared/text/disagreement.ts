@@ -1,8 +1,8 @@
 /** Words the stop of an update whose state differs from the service, with the command that mends it (docs/adr/0003). */
 import { listStackNames, parseUrn } from "../../engine/engine-names";
 import { PortcullisError } from "../errors";
-import { joinNames } from "../text/join-names";
-import { shellQuote } from "../text/shell-quote";
+import { joinNames } from "./join-names";
+import { shellQuote } from "./shell-quote";
 
 export interface StaleGrant {
     readonly urn: string;
