@@ -99,6 +99,18 @@ export class GrantOrder {
                 ? []
                 : [...this.grants].flatMap(([other, grant]) => (isNew(other) ? grant : []));
         });
-        return this.add(suffix, create({ dependsOn: listDependencies([newGrants]) }));
+        return this.add(suffix, create({ dependsOn: listDependencies([newGrants.then(listUncreated)]) }));
     }
+}
+
+/**
+ * Waits for the grants, and keeps as dependencies only those that the update has not created. The next run would not
+ * declare a stored one, and `--target` then fails with "Duplicate resource URN" if the dependent is registered first.
+ */
+async function listUncreated(grants: readonly Registered[]): Promise<readonly Registered[]> {
+    if (!hasRealEngine()) return grants;
+    // A saved plan compares dependencies.
+    if (pulumi.runtime.isDryRun()) return [];
+    const ids = await Promise.all(grants.map(async ({ id }) => id && valueIfKnown(id)));
+    return grants.filter((_grant, index) => ids[index] === undefined);
 }

@@ -187,5 +187,18 @@ describe("an unfinished update of AWS", function () {
         assert.doesNotMatch(await readPolicy("ops"), /Describe/);
         await assert.rejects(up(program, { exclude }), /leaves out the change of sso-ops-more-policy/);
         await up(program);
+        // With such a dependency, the next run with `--target` fails at random.
+        const work = (await readResources()).find((each) => /^[^,]*::sso-ops-work-policy"/.test(each));
+        assert.doesNotMatch(work ?? assert.fail(), /sso-ops-more-policy/);
+    });
+
+    it("shows no gain in the revert of a deletion that has not happened", async () => {
+        const inlinePolicies = { work: allow("ec2:*"), more: allow("sqs:*") };
+        const free = { subjects: ["bob"] };
+        calls.reset({ name: "DeleteRolePolicy ops more" });
+        await assert.rejects(up(declare("s3:*", { free })), /Denied by the test/);
+        calls.reset();
+        const { stdout } = await up(declare("s3:*", { ops: { subjects: ["bob"], inlinePolicies }, free }));
+        assert.doesNotMatch(stdout, /Who gets in/);
     });
 });
