@@ -112,7 +112,9 @@ describe("lock-outs of FederatedCredentials", function () {
 
     it("does not count a key that only a targeted update added", async () => {
         const both = run({ saml: { metadata: newKey, formerMetadata: oldKey } });
-        assert.equal((await stack.up({ ...both, target: ["**::sso-provider"] })).changes.update, 1);
+        const targeted = await stack.up({ ...both, target: ["**::sso-provider"] });
+        assert.equal(targeted.changes.update, 1);
+        assert.match(messagesOf(targeted), /\+ role admin, role reader/);
         const { message } = await failureOf(stack.preview(run({ saml: { metadata: newKey } })));
         assert.match(message, /lock out everybody/);
     });
@@ -135,11 +137,11 @@ describe("lock-outs of FederatedCredentials", function () {
         assert.match(message, /lock out everybody/);
     });
 
-    it("shows a new key, and deploys it from a saved plan", async () => {
+    it("finishes that change from a saved plan, and shows no gain that AWS already has", async () => {
         const plan = join(directory, "plan.json");
         const both = { ...run({ saml: { metadata: newKey, formerMetadata: oldKey } }), plan, refresh: true };
         const preview = await stack.preview(both);
-        assert.match(messagesOf(preview), /\+ role admin, role reader/);
+        assert.doesNotMatch(messagesOf(preview), /\+ role/);
         await stack.up(both);
     });
 

@@ -67,7 +67,7 @@ describe("the development example on OpenBao", function () {
         workstation.edit("index.ts", '"apps.example.org"', '"apps.example.org", "more.example.org"');
         assert.match(
             await workstation.run("rm -r .vault && pulumi up --skip-preview"),
-            /~ 1 updated\s+\d+ unchanged/,
+            /~ 2 updated\s+\d+ unchanged/,
         );
         await workstation.run(
             "bao write pki_private_issuer/issue/server common_name=shop.more.example.org key_type=ec",

@@ -179,7 +179,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 assertFinding(findings, key, "attention", /trust policy of \S+ has gained .*AWS=\*/);
             });
 
-            it("calls it unknown what a refresh gives back to a role that no gate has", async () => {
+            it("gives a role that no gate has its policies back after a refresh", async () => {
                 const RoleName = (await listRoles(aws)).find((name) => name.includes("restore"));
                 const [PolicyName] = listElements(
                     await callIam(aws, "ListRolePolicies", { RoleName }),
@@ -189,10 +189,9 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 const Statement = [{ Effect: "Deny", Principal: { AWS: "*" }, Action: "sts:AssumeRole" }];
                 const PolicyDocument = JSON.stringify({ Version: "2012-10-17", Statement });
                 await callIam(aws, "UpdateAssumeRolePolicy", { RoleName, PolicyDocument });
-                const { stdout } = await stack.preview({ refresh: true });
-                assert.match(stdout, /overwrite\s+assumeRolePolicy\s+of\s+backup-restore-role/);
-                assert.match(stdout, /the\s+missing\s+backup-restore-policy/);
                 await stack.up({ refresh: true, outputs: false });
+                const names = listElements(await callIam(aws, "ListRolePolicies", { RoleName }), "member");
+                assert.equal(names.length, 1);
             });
         }
 
