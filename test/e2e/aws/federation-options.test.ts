@@ -129,7 +129,7 @@ describe("FederatedCredentials under Pulumi's options", function () {
         isCreationDenied = true;
         const program = toProgram(() => new FederatedCredentials("ci", { oidc, roles: { plan } }));
         await failureOf(stack.up({ program, continueOnError: true }));
-        assert.deepEqual(changesOf(await stack.up()), { delete: 3 });
+        assert.deepEqual(changesOf(await stack.up()), { delete: 2 });
     });
 
     it("runs a new component in a refresh, where its identity provider gets no ARN", async () => {

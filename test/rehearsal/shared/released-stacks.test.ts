@@ -15,6 +15,7 @@ import {
     assertMovesToPlugin,
     assertNarrows,
     assertStaysAndGoes,
+    assertUpgrades,
     findStack,
     listRefused,
     MOVED_IN_CI,
@@ -72,7 +73,7 @@ describe("a stack of a release that CI leaves out", function () {
 
     for (const recorded of STACKS.filter((stack) => !STACKS_IN_CI.includes(stack))) {
         it(`stays as it is, and goes: ${recorded.title}`, async function () {
-            await assertStaysAndGoes(this, recorded);
+            await (recorded.isOfLastRelease ? assertUpgrades : assertStaysAndGoes)(this, recorded);
         });
     }
 

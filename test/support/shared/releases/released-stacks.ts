@@ -41,7 +41,8 @@ export const STACKS: readonly ReleasedStack[] = releasesWith("programs.ts").flat
 
 /** The rehearsal opens the others. */
 export const STACKS_IN_CI = STACKS.filter(
-    ({ title, isOfLastRelease }) => isOfLastRelease || title === "session of 0.1.0",
+    ({ title, isOfLastRelease }) =>
+        (isOfLastRelease && /^(readme|quorum) /.test(title)) || title === "session of 0.1.0",
 );
 
 /** The stack that CI moves to the plugin. The rehearsal moves the others. */

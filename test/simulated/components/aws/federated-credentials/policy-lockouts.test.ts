@@ -371,6 +371,7 @@ describe("the deployer's right to write policies", () => {
         const children = [...state.values()].map((each) => ({
             ...each,
             outputs: revealSecrets(each.outputs),
+            formerName: undefined,
             secretNames: [],
             suffix: each.name.slice("ci-".length),
         }));

@@ -41,7 +41,7 @@ interface Args {
 /** Admits one caller, through a grant that depends on a key. */
 class Example extends GateComponent {
     constructor({ who = "ada", type = GRANT, late, objection, throws, ...args }: Args = {}) {
-        super({ type: "portcullis:index:Example" }, "example");
+        super({ type: "portcullis:index:Example", services: {} }, "example");
         if (throws === true) throw new Error("Invalid arguments.");
         const declare = (suffix: string, childType: string, dependsOn: pulumi.Resource[] = []) =>
             new Child(childType, `example-${suffix}`, {}, { parent: this, dependsOn });

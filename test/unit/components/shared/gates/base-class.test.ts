@@ -12,7 +12,7 @@ interface Steps {
 
 class Example extends GateComponent {
     constructor({ input, records = true }: Steps) {
-        super({ type: "portcullis:index:Example" }, "example");
+        super({ type: "portcullis:index:Example", services: {} }, "example");
         if (input !== undefined)
             void this.startAccessCheck(this.createChildContext(), {
                 args: {},

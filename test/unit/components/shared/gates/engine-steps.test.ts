@@ -3,7 +3,6 @@ import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ACCESS_PROPERTIES } from "../../../../../components/shared/drift/grant-values";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/state/exported-state";
-import { SIGNATURE_KEY } from "../../../../../provider/engine/state/exported-state";
 import { findHoldings } from "../../../../../provider/engine/state/stack-export";
 import { deploy, type TestStack } from "../../../../../sdk/testing";
 import { Run } from "../../../../../sdk/testing/run";

@@ -93,12 +93,12 @@ describe("an update lists", () => {
 });
 
 describe("the attempt", () => {
-    const last = toAttempt({ deployers: { own: { identity: "ci" } } });
+    const last = toAttempt({ deployers: { own: { identity: "ci", added: [] } } });
     const baseline = { deployed: [], unsettled: undefined, children: [], attempt: last, recordedNumber: 2 };
     const planned = {
         ...last,
         writes: undefined,
-        deployers: { own: { identity: "ci" }, last: { identity: "ci" } },
+        deployers: { own: { identity: "ci", added: [] }, last: { identity: "ci", added: [] } },
     };
 
     test("stays as it is in an update without a change", () => {
@@ -107,7 +107,7 @@ describe("the attempt", () => {
 
     test("gets ahead of the record with any write, and names another deployer", () => {
         expect(completeAttempt(planned, [WRITE], baseline).number).toBe(3);
-        const deployers = { own: { identity: "next" } };
+        const deployers = { own: { identity: "next", added: [] } };
         expect(completeAttempt({ ...planned, deployers }, [], baseline)).toMatchObject({
             number: 2,
             deployers,
