@@ -15,7 +15,7 @@ import { report } from "../warn";
 import { AccessAttempt, completeAttempt, type Baseline } from "./attempt";
 import { readLastUpdate, type LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
-import { describeWrite, listChanges, mergeWrites } from "./planned-writes";
+import { describeWrite, isRelabelled, listChanges, mergeWrites } from "./planned-writes";
 import { connectServices, type FindKind, type Services } from "./services";
 import { findLeftovers, findStaleGrants } from "./unfinished";
 
@@ -52,6 +52,7 @@ export class GateUpdate {
         const isNew = findDeployed(grant, last.children) === undefined;
         const changes = listChanges(grant, inputs, last, this.writes.findRefreshed(grant));
         if (isNew ? !isGrant(grant.type) : changes.length === 0) return;
+        if (isNew && isRelabelled(grant, inputs, last.children, await this.grants.listNames())) return;
         this.#isWriting = true;
         // A setting may be written before the verdict, which may depend on it.
         if (!pulumi.runtime.isDryRun() && this.plan !== undefined) await this.store();

@@ -7,7 +7,7 @@ import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { resolvePlanned, type PlannedValues } from "../arguments/planned-values";
 import { differsFrom, digestInput, isChanged, listProperties } from "../drift/digests";
 import { digestValue } from "../drift/grant-values";
-import { findDeployed, isGrant, type Grant } from "../drift/grants";
+import { findDeployed, isGrant, type DeclaredGrants, type Grant } from "../drift/grants";
 import { foresee } from "../output-dependencies";
 import type { LastUpdate } from "./last-update";
 import type { FindKind, GrantKind, Properties } from "./services";
@@ -29,6 +29,21 @@ export function listChanges(
         (key) =>
             isChanged(key, inputs[key], known, outputs) ||
             (refreshed !== undefined && differsFrom(inputs[key], refreshed[key])),
+    );
+}
+
+/** Returns whether a grant only has another label: one that the program has dropped has all its values. */
+export function isRelabelled(
+    { type }: Pick<Grant, "type">,
+    inputs: Readonly<Record<string, string | undefined>>,
+    children: LastUpdate["children"],
+    declared: DeclaredGrants,
+): boolean {
+    return children.some(
+        (child) =>
+            child.type === type &&
+            !declared.has(child.suffix) &&
+            Object.entries(inputs).every(([key, input]) => !differsFrom(input, child.outputs[key])),
     );
 }
 

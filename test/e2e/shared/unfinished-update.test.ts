@@ -120,7 +120,11 @@ describe("an unfinished update of AWS", function () {
     const readResources = async () =>
         ((await gate.stack.exportState()).deployment as { resources: unknown[] }).resources.map((each) =>
             JSON.stringify(each, (key, value: unknown) =>
-                /^(ciphertext|stackTrace)$/.test(key) ? undefined : value,
+                /^(ciphertext|stackTrace)$/.test(key)
+                    ? undefined
+                    : key === "dependencies"
+                      ? (value as string[]).toSorted()
+                      : value,
             ),
         );
 
@@ -177,6 +181,7 @@ describe("an unfinished update of AWS", function () {
     });
 
     it("leaves a valid state if `--exclude` names a new child, and narrows no policy before it", async () => {
+        await iam.putRolePolicy({ RoleName: "ops", PolicyName: "work", PolicyDocument: allow("ec2:*") });
         const declareWith = (work: string) =>
             declare("s3:*", {
                 ops: { subjects: ["bob"], inlinePolicies: { work: allow(work), more: allow("sqs:*") } },

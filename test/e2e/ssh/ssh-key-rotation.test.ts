@@ -152,7 +152,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
 
     it("previews from nothing", async () => {
         const { changes, diagnostics } = await stack.preview();
-        assert.deepEqual(changes, { create: 31 });
+        assert.deepEqual(changes, { create: 30 });
         assert.deepEqual(
             diagnostics.map(({ severity }) => severity),
             ["info", "info"],
@@ -165,7 +165,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         await secrets.manager.settled();
         assert.deepEqual(failures(), []);
         assert.deepEqual(await logins(await readKey()), ALL);
-        assert.deepEqual((await stack.preview()).changes, { same: 31 });
+        assert.deepEqual((await stack.preview()).changes, { same: 30 });
         assert.match(
             (await readStatus(stack)).screen,
             /allowed master: as the IAM role master .* allowed ec2-user: with the key/,
@@ -289,7 +289,7 @@ describe("the example of rotated SSH keys on the real engine", function () {
         });
         // The document, the right to send it and the call that takes the keys away are new. The function and the
         // access record are updated.
-        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 26 });
+        assert.deepEqual(changes, { create: 3, delete: 3, update: 2, same: 25 });
         assert.deepEqual(await logins(key, "admin"), ALL);
         // Where the old user has no other way in, the key stays.
         assert.deepEqual(await logins(key), [false, false, true]);

@@ -61,8 +61,8 @@ describe("the federation example on the real engine", function () {
 
     it("previews from nothing, and has written nothing", async () => {
         const { changes, diagnostics } = await stack.preview();
-        // Stack, component, provider, two roles with a policy each, their attempt, record, leftover check and anchor, and two profiles.
-        assert.deepEqual(changes, { create: 13 });
+        // Stack, component, provider, two roles with a policy each, their attempt, record and anchor, and two profiles.
+        assert.deepEqual(changes, { create: 12 });
         assert.equal(diagnostics.length, 1);
         assert.match(diagnostics[0]?.message ?? "", /\+ role deployer: [^]*\+ role reader: /);
         assert.equal(readFileSync(config(), "utf8"), FOUND);
@@ -87,7 +87,7 @@ describe("the federation example on the real engine", function () {
         ]);
         assert.equal(statSync(config()).mode & 0o777, 0o600);
         const again = await stack.up({ refresh: true });
-        assert.deepEqual(again.changes, { same: 13 });
+        assert.deepEqual(again.changes, { same: 12 });
         assert.equal(readFileSync(config(), "utf8"), text);
     });
 

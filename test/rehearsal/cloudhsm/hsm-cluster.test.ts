@@ -132,9 +132,9 @@ describe("a CloudHSM cluster on the real engine", function () {
     });
 
     it("comes up with its first HSM, and hands out the request that this one made", async () => {
-        assert.deepEqual((await stack.preview()).changes, { create: 9 });
+        assert.deepEqual((await stack.preview()).changes, { create: 8 });
         const { outputs, changes } = await stack.up();
-        assert.deepEqual(changes, { create: 9 });
+        assert.deepEqual(changes, { create: 8 });
         assert.equal(plane.hsms(), 1);
         assert.equal(outputs.stage?.value, "requested");
         assert.equal(outputs.certificateRequest?.value, readFileSync(join(directory, "cluster.csr"), "utf8"));
@@ -177,7 +177,7 @@ describe("a CloudHSM cluster on the real engine", function () {
             /signed\.cluster: Its key is not the one in the cluster's CSR/,
         );
         args = { signed: { cluster: right, authority } };
-        assert.deepEqual((await stack.preview()).changes, { same: 8, update: 1 });
+        assert.deepEqual((await stack.preview()).changes, { same: 7, update: 1 });
     });
 
     it("gives the command that claims the cluster, and makes nothing more before it is active", async () => {
@@ -197,7 +197,7 @@ describe("a CloudHSM cluster on the real engine", function () {
     it("declares the other HSMs and the key store once it is active, and then changes nothing", async () => {
         plane.activate();
         const { outputs, changes } = await stack.up();
-        assert.deepEqual(changes, { same: 9, create: 3 });
+        assert.deepEqual(changes, { same: 8, create: 3 });
         assert.equal(plane.hsms(), 2);
         assert.equal(outputs.nextStep?.value, "");
         assert.match(
@@ -208,7 +208,7 @@ describe("a CloudHSM cluster on the real engine", function () {
         assert.match(String(clusterId), /^cluster-/);
         assert.equal((hsmAddresses as unknown[]).length, 2);
         assertHidden([PASSWORD], [["the state", JSON.stringify(await stack.exportState())]]);
-        assert.deepEqual((await stack.preview()).changes, { same: 12 });
+        assert.deepEqual((await stack.preview()).changes, { same: 11 });
         // No change of the cluster looks as if its HSMs had to be made anew.
         args = { ...args, tags: { team: "keys" } };
         const { resources } = await stack.preview();
@@ -237,7 +237,7 @@ describe("a CloudHSM cluster on the real engine", function () {
         assert.equal(plane.hsms(), 4);
         const subnetIds = ["subnet-0b", "subnet-0a"];
         args = { ...args, hsmCount: 2, subnetIds, clientSecurityGroupIds: { pipeline: "sg-0c" } };
-        assert.deepEqual((await stack.up()).changes, { same: 11, update: 1, delete: 2 });
+        assert.deepEqual((await stack.up()).changes, { same: 10, update: 1, delete: 2 });
         assert.equal(plane.hsms(), 2);
     });
 
@@ -246,7 +246,7 @@ describe("a CloudHSM cluster on the real engine", function () {
         // Pulumi's marker of an unknown value, which its types leave out.
         const { unknown } = pulumi as unknown as { readonly unknown: string };
         args = { ...args, clientSecurityGroupIds: { pipeline: "sg-0c", new: pulumi.output(unknown) } };
-        assert.deepEqual((await stack.preview()).changes, { same: 11, update: 1, create: 1 });
+        assert.deepEqual((await stack.preview()).changes, { same: 10, update: 1, create: 1 });
         args = before;
     });
 

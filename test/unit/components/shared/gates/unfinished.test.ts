@@ -5,6 +5,7 @@ import { describeBefore, listPending } from "../../../../../components/shared/ac
 import { lacksChange } from "../../../../../components/shared/access/left-out";
 import {
     describeCreate,
+    isRelabelled,
     listChanges,
     mergeWrites,
 } from "../../../../../components/shared/access/planned-writes";
@@ -71,6 +72,21 @@ describe("an update lists", () => {
 
     const describeRole = (kind: GrantKind, all: unknown = "ci", hasSecrets = false) =>
         describeCreate(kind, "sso-ci", new Map([["name", { all, nonSecret: all, hasSecrets }]]));
+
+    test("no grant that only has another label", () => {
+        const isMoved = (trust: string, declared: [string, boolean][] = []) =>
+            isRelabelled(
+                GRANT,
+                { assumeRolePolicy: digestValue(trust) },
+                [toChild("old")],
+                new Map(declared),
+            );
+        expect([isMoved("old"), isMoved("new"), isMoved("old", [[GRANT.suffix, true]])]).toEqual([
+            true,
+            false,
+            false,
+        ]);
+    });
 
     test("a new object only if the service was seen to have none of its name", async () => {
         expect(await describeRole(toKind(), "ci", true)).toMatchObject([
