@@ -29,8 +29,6 @@ const RELEASED_DECLARATIONS = "test/unit/sdk/released-declarations.test.ts";
 export const GATE_TESTS: readonly string[] = [
     "aws/federated-credentials-life",
     "aws/federation-lockouts",
-    "aws/federation-options",
-    "cloudhsm/cloudhsm-quorum",
     "cloudhsm/cloudhsm",
     "cloudhsm/hsm-cluster-life",
     "kubernetes/existing-vault",
@@ -40,8 +38,6 @@ export const GATE_TESTS: readonly string[] = [
     "shared/released-gates",
     "ssh/ssh-certificates-life",
     "ssh/ssh-key-rotation-life",
-    "ssh/ssh-key-rotation",
-    "vault/vault-cluster",
     "vault/vault-initialization",
     "vault/vault-pki",
 ].map((name) => `test/e2e/${name}.test.ts`);

@@ -197,6 +197,14 @@ describe("an unfinished update of AWS", function () {
         assert.doesNotMatch(work ?? assert.fail(), /sso-ops-more-policy/);
     });
 
+    it("has a row for what a preview has refreshed", async () => {
+        const policy = { RoleName: "ci", PolicyName: "work" };
+        await iam.putRolePolicy({ ...policy, PolicyDocument: allow("rds:*") });
+        const program = () => Promise.resolve(void declare()());
+        assert.match((await gate.stack.preview({ program, refresh: true })).stdout, /- role ci: rds:\*/);
+        await iam.putRolePolicy({ ...policy, PolicyDocument: allow("s3:*") });
+    });
+
     it("shows no gain in the revert of a deletion that has not happened", async () => {
         const inlinePolicies = { work: allow("ec2:*"), more: allow("sqs:*") };
         const free = { subjects: ["bob"] };

@@ -134,7 +134,7 @@ test("each of Pulumi's options that holds or is refused has a case on the real e
         ...read("docs/reference/topics/lockouts.md").matchAll(/^\| (.+?) +\| (?:holds|refused) +\|/gm),
     ];
     const subjects = rows.map(([, text = ""]) => /^`.+?`|^\w+ \w+ \w+/.exec(text)?.[0]);
-    const cases = read("test/e2e/shared/engine-options.test.ts");
+    const cases = read("test/rehearsal/shared/engine-options.test.ts");
     expect(subjects.length).toBeGreaterThan(10);
     expect(subjects.filter((subject) => !cases.includes(`it("${subject}`))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** What `status --live` compares with after a refresh. test/e2e/shared/engine-options has the real engine. */
+/** What `status --live` compares with after a refresh. test/rehearsal/shared/engine-options has the real engine. */
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { restoreDeclared } from "../../../../cli/status/live/declared";

@@ -1,4 +1,4 @@
-/** What a gate does if the engine skips, replaces or fails a grant. test/e2e/shared/engine-options has the real engine. */
+/** What a gate does if the engine skips, replaces or fails a grant. test/rehearsal/shared/engine-options has the real engine. */
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ACCESS_PROPERTIES } from "../../../../../components/shared/drift/grant-values";

@@ -1,4 +1,4 @@
-/** Changes by hand in OpenBao, on the real engine and provider. The rehearsal has Vault, AWS and OUTSCALE. */
+/** Changes by hand in OpenBao, on the real engine and provider. */
 import { findOpenBao } from "../../../tools/services/vault/programs";
 import { describeVaultChanges } from "../../support/status/hand-changes/vault";
 

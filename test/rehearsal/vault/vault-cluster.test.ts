@@ -34,8 +34,8 @@ import {
 } from "../../support/vault/cluster/cluster-arguments";
 
 const workDir = resolve(__dirname, "..", "..", "..");
-/** The component, its 34 resources, and the stack. */
-const WHOLE = 36;
+/** The component, its 33 resources, and the stack. */
+const WHOLE = 35;
 /** Those of them that are not AWS's: the component, its anchor and three records, the stack, the checks of leftovers and of the TLS files, and the release. */
 const OURS = 9;
 
