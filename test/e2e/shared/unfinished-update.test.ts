@@ -193,7 +193,7 @@ describe("an unfinished update of AWS", function () {
         await assert.rejects(up(program, { exclude }), /leaves out the change of sso-ops-more-policy/);
         await up(program);
         // With such a dependency, the next run with `--target` fails at random.
-        const work = (await readResources()).find((each) => /^[^,]*::sso-ops-work-policy"/.test(each));
+        const work = (await readResources()).find((each) => /"urn":"[^"]*::sso-ops-work-policy"/.test(each));
         assert.doesNotMatch(work ?? assert.fail(), /sso-ops-more-policy/);
     });
 
