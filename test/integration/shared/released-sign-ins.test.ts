@@ -54,12 +54,16 @@ for (const { name, at, endpoint, calls, files, keyring } of readRecordings("sign
             it(`has the session that was printed: ${provider.kind}, --cache ${cache}`, () =>
                 withRecording(async () => {
                     const store = new SessionStore(folder, cache);
-                    assert.deepEqual(await createSessionCache(store, toSessionKey(request)).read(), {
-                        accessKeyId: printed.AccessKeyId,
-                        secretAccessKey: printed.SecretAccessKey,
-                        sessionToken: printed.SessionToken,
-                        expiration: new Date(printed.Expiration),
-                    });
+                    // Since 0.7.0, a session also has its role, which is not printed.
+                    assert.partialDeepStrictEqual(
+                        await createSessionCache(store, toSessionKey(request)).read(),
+                        {
+                            accessKeyId: printed.AccessKeyId,
+                            secretAccessKey: printed.SecretAccessKey,
+                            sessionToken: printed.SessionToken,
+                            expiration: new Date(printed.Expiration),
+                        },
+                    );
                 }));
 
             it(`has the sign-in for further roles: ${provider.kind}, --cache ${cache}`, () =>
