@@ -57,7 +57,10 @@ function listSecrets(token: string, all: z.infer<typeof properties>): readonly s
 describe("the schema for other languages", () => {
     const { resources, types } = form.parse(JSON.parse(readFileSync(FILE, "utf8")));
     const components = Object.entries(resources).filter(([, { isComponent }]) => isComponent);
-    const tokens = Object.keys(RESOURCE_TYPES) as TypeToken[];
+    // Only states of 0.7.0 have a LeftoverCheck.
+    const tokens = Object.keys(RESOURCE_TYPES).filter(
+        (token) => token !== "shared:LeftoverCheck",
+    ) as TypeToken[];
     const described = (token: TypeToken) => {
         const resource = resources[`portcullis:${token}`];
         assert.ok(resource, `${FILE} lacks ${token}: run \`npm run reference\``);
