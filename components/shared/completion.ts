@@ -49,8 +49,8 @@ export async function wasSkipped(record: Registered): Promise<boolean> {
 export async function isLeftOut(resource: unknown): Promise<boolean> {
     if (!pulumi.CustomResource.isInstance(resource) || pulumi.runtime.isDryRun()) return false;
     // What only stands for a URN has no id.
-    const { id }: Registered = resource;
-    return id !== undefined && (await valueIfKnown(id)) === undefined && !(await wasSkipped(resource));
+    if (Reflect.get<object, string>(resource, "id") === undefined) return false;
+    return (await valueIfKnown(resource.id)) === undefined && !(await wasSkipped(resource));
 }
 
 /** The children that should have waited for one that is left out. */

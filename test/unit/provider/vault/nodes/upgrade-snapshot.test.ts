@@ -78,11 +78,7 @@ test("only the id of the cluster that answers adopts it", async () => {
 
 test.each<[string, Script, RegExp]>([
     ["the node is empty", { "GET sys/seal-status": EMPTY_NODE }, /is not initialised/],
-    [
-        "Vault is down",
-        { [LOGIN]: refuse(503, "Vault is sealed") },
-        /sealed.*SKIP_SNAPSHOT=vault/s,
-    ],
+    ["Vault is down", { [LOGIN]: refuse(503, "Vault is sealed") }, /sealed.*SKIP_SNAPSHOT=vault/s],
     ["the download is denied", { [DOWNLOAD]: refuse(403) }, /HTTP 403/],
     [
         "the archive is damaged",
