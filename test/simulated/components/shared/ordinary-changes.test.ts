@@ -63,7 +63,7 @@ afterAll(() => void jest.restoreAllMocks());
 
 const TIMEOUT_MS = 300_000;
 
-/** CI tries a fifth of the arguments, and the rehearsal all. */
+/** CI tries a fifth of the arguments, each with all its parts, and the rehearsal all. */
 function isDrawn(key: string): boolean {
     return (
         process.env.PORTCULLIS_ALL_ARGUMENTS === "1" ||
@@ -117,7 +117,7 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                 const { key, path, isOptional } = position;
                 if (
                     isUntried(key) ||
-                    !isDrawn(`${kind}.${key}`) ||
+                    !isDrawn(`${kind}.${key.replace(/\..*/, "")}`) ||
                     (isOptional ? optional : positions).has(key)
                 )
                     continue;
