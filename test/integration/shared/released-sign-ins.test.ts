@@ -54,16 +54,18 @@ for (const { name, at, endpoint, calls, files, keyring } of readRecordings("sign
             it(`has the session that was printed: ${provider.kind}, --cache ${cache}`, () =>
                 withRecording(async () => {
                     const store = new SessionStore(folder, cache);
+                    const { arn, ...session } =
+                        (await createSessionCache(store, toSessionKey(request)).read()) ??
+                        assert.fail("no session");
+                    assert.deepEqual(session, {
+                        accessKeyId: printed.AccessKeyId,
+                        secretAccessKey: printed.SecretAccessKey,
+                        sessionToken: printed.SessionToken,
+                        expiration: new Date(printed.Expiration),
+                    });
                     // Since 0.7.0, a session also has its role, which is not printed.
-                    assert.partialDeepStrictEqual(
-                        await createSessionCache(store, toSessionKey(request)).read(),
-                        {
-                            accessKeyId: printed.AccessKeyId,
-                            secretAccessKey: printed.SecretAccessKey,
-                            sessionToken: printed.SessionToken,
-                            expiration: new Date(printed.Expiration),
-                        },
-                    );
+                    const role = flags[flags.indexOf("--role") + 1]?.split("/").at(-1);
+                    assert.equal(arn?.split("/")[1], /^0\.[1-6]\./.test(name) ? undefined : role);
                 }));
 
             it(`has the sign-in for further roles: ${provider.kind}, --cache ${cache}`, () =>

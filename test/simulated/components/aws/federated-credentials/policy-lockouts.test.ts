@@ -156,7 +156,9 @@ test("a role does not get a new boundary that leaves it nothing", async () => {
     };
     const stack = await deployAsRole(declare());
     expect(await update(stack, declare(QUEUES))).toEqual({
-        refusal: expect.stringContaining("would lock out everybody"),
+        refusal: expect.stringMatching(
+            /would lock out everybody\. (Its policies are|The role "deploy" is) unchanged/,
+        ),
         written: ["limit"],
     });
     expect(await update(stack, declare(FILES))).toEqual({ refusal: "", written: ["limit", "ci-deploy"] });
