@@ -36,8 +36,8 @@ import {
 const workDir = resolve(__dirname, "..", "..", "..");
 /** The component, its 33 resources, and the stack. */
 const WHOLE = 35;
-/** Those of them that are not AWS's: the component, its anchor and three records, the stack, the checks of leftovers and of the TLS files, and the release. */
-const OURS = 9;
+/** Those of them that are not AWS's: the component, its anchor and three records, the stack, the check of the TLS files, and the release. */
+const OURS = 8;
 
 /** As much of an exported state as is read here. */
 interface Exported {
