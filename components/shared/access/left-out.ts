@@ -11,6 +11,8 @@ import { digestInputs, isChanged, type GrantDigest } from "../drift/digests";
 import { ACCESS_PROPERTIES, digestValue } from "../drift/grant-values";
 import { findDeployed, type Grant } from "../drift/grants";
 import type { GrantWrites } from "../drift/writes";
+import type { DeployedChild } from "../state/find-deployment";
+import { readPlannedChildren } from "../state/planned-children";
 import { readRegisteredOutputs } from "../state/read-state";
 import type { LastUpdate } from "./last-update";
 
@@ -21,7 +23,7 @@ export interface Examined {
     readonly grant: Grant;
     /** As the engine has them. Undefined if it has failed, or does not exist. */
     readonly outputs: Properties | undefined;
-    /** Whether it is new, and was not created. */
+    /** Whether it is new, and the update has not created it. */
     readonly isMissing: boolean;
     /** Whether the run has changed whom it admits, or to what. */
     readonly isRewritten: boolean;
@@ -114,6 +116,20 @@ export function lacksChange(
     wasPending: boolean,
 ): boolean {
     return actual !== input && (hasChanged ? actual === last : wasPending && actual !== last);
+}
+
+/** Returns the children with the grants that the run has written, or plans to. Nothing is deleted from them. */
+export async function applyWrites(
+    context: Pick<ComponentContext, "name" | "parent">,
+    children: readonly DeployedChild[],
+    written: readonly Grant[],
+): Promise<readonly DeployedChild[]> {
+    const types = [...new Set(written.map(({ type }) => type))];
+    const planned = await Promise.all(types.map((type) => readPlannedChildren(context, type, children)));
+    return [
+        ...children.filter((child) => !findDeployed(child, written)),
+        ...planned.flat().filter((child) => findDeployed(child, written)),
+    ];
 }
 
 /** Undefined for a grant that has failed, which the engine does not know. It skips the record then. */

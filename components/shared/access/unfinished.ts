@@ -13,6 +13,7 @@ import { differsFrom, digestInputs } from "../drift/digests";
 import { digestValue } from "../drift/grant-values";
 import { findDeployed, resolveInputs, type Grant } from "../drift/grants";
 import type { GrantWrites } from "../drift/writes";
+import { readRegisteredOutputs } from "../state/read-state";
 import type { LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
 import { isSameObject, type FindKind, type GrantKind, type Properties } from "./services";
@@ -44,11 +45,17 @@ export async function findStaleGrants(
         const states = { before, after: outputs, inputs: await digestInputs(grant) };
         const read = () => readAgain(context, grant, before);
         const properties = await compareWithService(write, states, await findKind(grant.type), read);
+        if (properties === undefined) return [];
         // A preview does not store a new name.
         const urn = pulumi.runtime.isDryRun() ? deployed.urn : await resolveUrn(grant.resource.urn);
-        return properties === undefined ? [] : { urn, properties };
+        return { urn, properties, provider: await findProviderWithSecrets(grant) };
     });
     return (await Promise.all(found)).flat();
+}
+
+async function findProviderWithSecrets({ resource }: Grant): Promise<string | undefined> {
+    const urn = (await fetchProvider(await resolveUrn(resource.urn)))?.replace(/::[^:]*$/, "");
+    return urn !== undefined && (await readRegisteredOutputs(urn)).secretNames?.length ? urn : undefined;
 }
 
 /**

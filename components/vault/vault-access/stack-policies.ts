@@ -2,8 +2,10 @@
  * Follows the `vault.Policy` resources of the stack that groups and roles name. Vault accepts the name of a policy that
  * does not exist, and then grants nothing.
  */
-import type * as pulumi from "@pulumi/pulumi";
-import { mapEntries, readCondition, type Gate } from "../../../provider/shared/access/gate";
+import * as pulumi from "@pulumi/pulumi";
+import { parseUrn } from "../../../provider/engine/engine-names";
+import { canonicalJson } from "../../../provider/shared/canonical-json";
+import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import type { Context } from "../../shared/component";
 import { findDependencies } from "../../shared/output-dependencies";
 import { readRegistered, watchNeighbours } from "../../shared/state/stack-policies";
@@ -17,67 +19,100 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
 
 const POLICY_TYPE = "vault:index/policy:Policy";
 
-/** Maps those of the names whose resource is deployed, and has another name in this run, to that name. */
-export type FindRenamed = (names: readonly string[]) => Promise<ReadonlyMap<string, string>>;
+/** Maps the name of each deployed policy that is asked for to its name in this run, or to undefined if that is not known. */
+export type FindNames = (names: readonly string[]) => Promise<ReadonlyMap<string, string | undefined>>;
 
-/** Call it in the component's constructor. It only sees the policies that the component can wait for. */
+/** Call it in the component's constructor. */
 export function watchPolicies(
     { parent, readResources }: Pick<Context, "parent" | "readResources">,
     settings: AccessSettings,
     dependsOn: pulumi.ResourceOptions["dependsOn"],
-): FindRenamed {
+): FindNames {
     const readNeighbours = watchNeighbours(parent, [POLICY_TYPE], dependsOn);
-    const readName = ({ outputs }: { readonly outputs: Readonly<Record<string, unknown>> }): string =>
-        String(outputs.name).toLowerCase();
+    const later = watchLaterPolicies();
+    const toName = (name: unknown) => (typeof name === "string" ? name.toLowerCase() : undefined);
     return async (names) => {
-        const deployed = (await readResources(POLICY_TYPE)).filter((each) => names.includes(readName(each)));
+        const deployed = (await readResources(POLICY_TYPE)).flatMap(({ urn, outputs }) => {
+            const name = toName(outputs.name) ?? "";
+            return names.includes(name) ? { urn, name } : [];
+        });
         if (deployed.length === 0) return new Map();
         const sources = await readRegistered(await findDependencies(settings), [POLICY_TYPE]);
-        const registered = [...sources, ...(await readNeighbours())];
-        const pairs = deployed.flatMap((last) => {
-            const next = registered.find(
-                ({ urn, outputs }) => urn === last.urn && typeof outputs.name === "string",
-            );
-            return next && readName(next) !== readName(last)
-                ? [[readName(last), readName(next)] as const]
-                : [];
-        });
-        return new Map(pairs);
+        const [registered, inputs] = [[...sources, ...(await readNeighbours())], await later];
+        const findName = (wanted: string): unknown =>
+            registered.find(({ urn }) => urn === wanted)?.outputs.name ?? inputs.get(parseUrn(wanted).name);
+        return new Map(deployed.map(({ urn, name }) => [name, toName(findName(urn))]));
     };
 }
 
-/** Renames a policy in today's entries if its resource is renamed along with them, which takes no right away. */
+/**
+ * Notes the input `name` of each policy that a program in Node declares before it next waits. Such a policy may depend
+ * on the component, which therefore cannot wait for its outputs.
+ */
+async function watchLaterPolicies(): Promise<ReadonlyMap<string, unknown>> {
+    const names = new Map<string, unknown>();
+    if (pulumi.runtime.getStackResource() !== undefined)
+        pulumi.runtime.registerStackTransformation(({ type, name, props }) => {
+            if (type === POLICY_TYPE) names.set(name, names.has(name) ? undefined : props.name);
+            return undefined;
+        });
+    await Promise.resolve();
+    return new Map(names);
+}
+
+/**
+ * Renames a policy in today's entries if its resource is renamed along with them, which takes no right away. So it does
+ * if the resource is out of the component's reach, and its holder gets a name that no policy of the stack has today.
+ */
 export async function followRenamedPolicies(
-    findRenamed: FindRenamed,
+    findNames: FindNames,
     deployed: readonly Gate[],
     planned: readonly Gate[],
-): Promise<readonly Gate[]> {
+): Promise<{ readonly gates: readonly Gate[]; readonly unknown: readonly string[] }> {
     const [before, after] = [listPolicies(deployed), listPolicies(planned)];
-    if (after.every((name) => before.includes(name))) return deployed;
-    const dropped = before.filter((name) => !after.includes(name));
-    const newNames = await findRenamed(dropped);
-    return mapEntries(deployed, (entry) => {
-        const name = newNames.get(readCondition(entry.conditions.policy) ?? "");
+    const added = after.filter((name) => !before.includes(name));
+    if (added.length === 0) return { gates: deployed, unknown: [] };
+    const names = await findNames([...before.filter((name) => !after.includes(name)), ...added]);
+    const readHolder = ({ conditions }: Entry): string => canonicalJson({ ...conditions, policy: "" });
+    const candidates = planned
+        .flatMap(({ entries }) => entries)
+        .filter((entry) => added.includes(readPolicy(entry)) && !names.has(readPolicy(entry)));
+    const unknown = new Set<string>();
+    const gates = mapEntries(deployed, (entry) => {
+        const last = readPolicy(entry);
+        if (!names.has(last)) return entry;
+        const successor = candidates.find((each) => readHolder(each) === readHolder(entry));
+        const name = names.get(last) ?? (successor && readPolicy(successor));
         if (name === undefined || !after.includes(name)) return entry;
+        if (names.get(last) === undefined)
+            unknown.add(
+                `whether the policy "${last}" is renamed to "${name}", or swapped for it (give its holders its output ${quoteArgument("name")}, or list it in ${quoteArgument("dependsOn")})`,
+            );
         return { ...entry, conditions: { ...entry.conditions, policy: { equals: name } } };
     });
+    return { gates, unknown: [...unknown] };
 }
 
 /** Warns about each policy that is named by a plain string, while its resource is renamed. */
 export async function warnOfMissingPolicies(
     parent: pulumi.Resource,
-    findRenamed: FindRenamed,
+    findNames: FindNames,
     settings: AccessSettings,
 ): Promise<void> {
     // The cast is safe: `hideDeferred` keeps the shape, and only replaces inputs.
     const { people, clusters } = hideDeferred(settings) as PlannedSettings;
     const holders = [...(people?.groups ?? []), ...clusters.flatMap(({ roles }) => roles)];
     const names = normalizePolicies(holders.flatMap(({ policies }) => listKnown(policies)));
-    for (const name of (await findRenamed(names)).keys())
-        warn(
-            `The stack's policy "${name}" gets another name, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
-            parent,
-        );
+    for (const [name, next = name] of await findNames(names))
+        if (next !== name)
+            warn(
+                `The stack's policy "${name}" gets another name, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
+                parent,
+            );
+}
+
+function readPolicy({ conditions }: Entry): string {
+    return readCondition(conditions.policy) ?? "";
 }
 
 function listPolicies(gates: readonly Gate[]): readonly string[] {

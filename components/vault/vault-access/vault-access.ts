@@ -6,6 +6,8 @@ import { mergeGates, subtractGates } from "../../../provider/shared/access/attem
 import type { Removal } from "../../../provider/shared/access/removals";
 import { ResourceChain, waitForCheck } from "../../shared/chain";
 import { createInputGate } from "../../shared/guard";
+import { report } from "../../shared/warn";
+import { nameComponent } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { readLastUpdate } from "../vault-pki/last-update";
 import { VaultReader } from "../ownership/reader";
@@ -64,7 +66,8 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         for (const { label, caBundle, publicKeys } of clusters)
             if (publicKeys === undefined) warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
         const deployed = this.createChildContext(parsed);
-        const findRenamed = watchPolicies(deployed, settings, opts?.dependsOn);
+        const findNames = watchPolicies(deployed, settings, opts?.dependsOn);
+        let unknown: readonly string[] = [];
         const reader = new VaultReader(this);
         const namespace = lookUpNamespace(this, reader, readLastUpdate(this)).path;
         const takeover = assertMountsKept(deployed, clusters).then(() =>
@@ -105,11 +108,13 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 const own = recorded ?? (lastRecorded ? readDeployedGates(name, children, lastRecorded) : []);
                 const found = describeGates(name, (await takeover).found, await namespace);
                 const gates = mergeGates(own, subtractGates(found, own));
-                return followRenamedPolicies(
-                    findRenamed,
+                const renamed = await followRenamedPolicies(
+                    findNames,
                     people ? alignPeople(gates, people) : gates,
                     planned,
                 );
+                ({ unknown } = renamed);
+                return renamed.gates;
             },
             // The cast is safe: a promise is never unknown.
             listRemovals: ({ removals }) => removals as Removal[],
@@ -144,7 +149,10 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             ...this.collectOutputs(),
             // Waiting here keeps the program running until the policies have been looked up.
             namespace: passed
-                .then(() => warnOfMissingPolicies(this, findRenamed, settings))
+                .then(() => {
+                    report({ title: nameComponent(deployed.kind, name), unknown }, this);
+                    return warnOfMissingPolicies(this, findNames, settings);
+                })
                 .then(() => this.namespace),
         });
     }

@@ -8,6 +8,8 @@ export interface StaleGrant {
     readonly urn: string;
     /** Those that the service has otherwise. None if the object is gone. */
     readonly properties: readonly string[];
+    /** Its provider's URN, if the state has that provider's credentials, which may have expired. */
+    readonly provider?: string | undefined;
 }
 
 /** An object that exists, and that the state lacks. */
@@ -32,13 +34,19 @@ export function disagreementError(
                 : `${name} did not match the state in ${joinNames(properties)}.`;
         }),
     ];
-    const refresh = [
-        `pulumi refresh --yes --stack ${shellQuote(listStackNames(stack).at(-1) ?? stack)}`,
-        ...stale.map(({ urn }) => `--target ${shellQuote(urn)}`),
-    ];
+    const select = (urns: readonly string[]): string =>
+        [
+            `--yes --stack ${shellQuote(listStackNames(stack).at(-1) ?? stack)}`,
+            ...[...new Set(urns)].map((urn) => `--target ${shellQuote(urn)}`),
+        ].join(" ");
+    const providers = stale.flatMap(({ provider }) => provider ?? []);
+    // With the program, a targeted refresh stores its target twice if a component depends on it (Pulumi 3.281).
     const commands = [
         ...leftovers.map(({ remove }) => remove),
-        ...(stale.length > 0 ? [refresh.join(" ")] : []),
+        ...(providers.length > 0 ? [`pulumi up ${select(providers)}`] : []),
+        ...(stale.length > 0
+            ? [`pulumi refresh --run-program=false ${select(stale.map(({ urn }) => urn))}`]
+            : []),
     ];
     const credentials = leftovers.length > 0 ? " with the stack's credentials" : "";
     return new PortcullisError({

@@ -27,9 +27,10 @@ function useCalls() {
     return { calls, onEnd: (close: () => unknown) => void closers.push(close) };
 }
 
+const toProgram = (declare: () => unknown) => () => Promise.resolve(void declare());
 const run = (stack: EngineStack, declare: () => unknown, options: UpOptions = {}) =>
     stack.up({
-        program: () => Promise.resolve(void declare()),
+        program: toProgram(declare),
         outputs: false,
         environment: WITHOUT_CHECKPOINTS,
         ...options,
@@ -55,9 +56,13 @@ describe("an unfinished update of Vault", function () {
     const { calls, onEnd } = useCalls();
     let vault: Awaited<ReturnType<typeof openProxiedVault>>;
 
+    let token: string;
+
+    const createToken = async (): Promise<string> =>
+        (await vault.api.call("POST", "auth/token/create", {})).token;
     const declare = (tokenTtl: string) => () => {
         const address = vault.proxied.server.url;
-        const provider = new Provider("vault", { address, token: pulumi.secret(vault.proxied.token) });
+        const provider = new Provider("vault", { address, token: pulumi.secret(token) });
         const names = { commonName: "Issuer", organization: "Example", country: "FR" };
         const certManager = { boundCidrs: ["127.0.0.0/24"], tokenTtl };
         new VaultPki(
@@ -71,6 +76,7 @@ describe("an unfinished update of Vault", function () {
 
     before(async function () {
         vault = await openProxiedVault({ calls, hook: this, onEnd });
+        token = await createToken();
         await up("1h");
     });
 
@@ -79,8 +85,14 @@ describe("an unfinished update of Vault", function () {
         await assert.rejects(up("10m"), /Code: 403/);
         calls.reset();
         const command = await readCommand(up("10m"));
-        assert.match(command, /^pulumi refresh --yes --stack test --target '[^']+::pki-cert-manager'$/);
-        await runPrintedCommand(vault, command);
+        assert.match(
+            command,
+            /^pulumi up --yes --stack test --target \S+:vault::vault && pulumi refresh --run-program=false --yes --stack test --target '[^']+::pki-cert-manager'$/,
+        );
+        // The next job has another token, and the one in the state has ended.
+        await vault.api.call("POST", "auth/token/revoke", { token });
+        token = await createToken();
+        await runPrintedCommand(vault, command, toProgram(declare("10m")));
         await up("10m");
         assert.equal(await readTtl(), 600);
     });
@@ -146,10 +158,13 @@ describe("an unfinished update of AWS", function () {
         calls.reset({ name: "PutRolePolicy ci work" });
         await assert.rejects(up(declare("s3:Get*")), /Denied by the test/);
         calls.reset();
-        const program = () => Promise.resolve(void declare("s3:Get*")());
+        const program = toProgram(declare("s3:Get*"));
         const command = await readCommand(gate.stack.preview({ program }));
-        assert.match(command, /^pulumi refresh --yes --stack prod --target '[^']+::sso-ci-work-policy'$/);
-        await runPrintedCommand(gate, command);
+        assert.match(
+            command,
+            /^pulumi refresh --run-program=false --yes --stack prod --target '[^']+::sso-ci-work-policy'$/,
+        );
+        await runPrintedCommand(gate, command, program);
         await up(declare("s3:Get*"));
         assert.match(await readPolicy("ci"), /s3:Get\*/);
         assert.match(await readPolicy("ops"), /rds:/);
@@ -168,7 +183,7 @@ describe("an unfinished update of AWS", function () {
             [command, await readCommand(up())],
             ["aws iam delete-role --role-name audit", command],
         );
-        await runPrintedCommand(gate, command);
+        await runPrintedCommand(gate, command, toProgram(added));
         assert.doesNotMatch((await up()).stdout, /Who gets in/);
     });
 
@@ -197,10 +212,29 @@ describe("an unfinished update of AWS", function () {
         assert.doesNotMatch(work ?? assert.fail(), /sso-ops-more-policy/);
     });
 
+    it("has rows only for what a run with `--target` does", async () => {
+        const inlinePolicies = { work: allow("ec2:*"), more: allow("sqs:*") };
+        // It removes the role "free", adds "extra", and narrows "ci".
+        const changed = declare("s3:Get*", {
+            ops: { subjects: ["bob"], inlinePolicies },
+            extra: { subjects: ["eve"] },
+        });
+        const preview = async (...target: string[]) =>
+            (await gate.stack.preview({ program: toProgram(changed), ...(target[0] && { target }) })).stdout;
+        assert.match(await preview(), /(?=.*\+ eve)(?=.*- bob)(?=.*role ci: s3:\*)/s);
+        assert.doesNotMatch((await up(changed, { target: ["**::other"] })).stdout, /Who gets in/);
+        const part = await preview("**::sso-extra", "**::sso-ci-work-policy");
+        assert.match(part, /(?=.*\+ eve)(?=.*role ci: s3:\*)/s);
+        assert.doesNotMatch(part, /- bob/);
+        await up(
+            declare("s3:*", { ops: { subjects: ["bob"], inlinePolicies }, free: { subjects: ["bob"] } }),
+        );
+    });
+
     it("has a row for what a preview has refreshed", async () => {
         const policy = { RoleName: "ci", PolicyName: "work" };
         await iam.putRolePolicy({ ...policy, PolicyDocument: allow("rds:*") });
-        const program = () => Promise.resolve(void declare()());
+        const program = toProgram(declare());
         assert.match((await gate.stack.preview({ program, refresh: true })).stdout, /- role ci: rds:\*/);
         await iam.putRolePolicy({ ...policy, PolicyDocument: allow("s3:*") });
     });

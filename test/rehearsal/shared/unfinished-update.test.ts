@@ -40,10 +40,10 @@ describe("an update that did not finish, on AWS's provider", function () {
         await gate.stack.cancel();
     }
 
-    async function followStop(stopped: Promise<unknown>, expected: RegExp): Promise<void> {
-        const { message } = await failureOf(stopped);
+    async function followStop(run: ReturnType<typeof toRun>, expected: RegExp): Promise<void> {
+        const { message } = await failureOf(gate.stack.up(run));
         assert.match(message, expected);
-        await runPrintedCommand(gate, findPrintedCommand(message) ?? assert.fail(message));
+        await runPrintedCommand(gate, findPrintedCommand(message) ?? assert.fail(message), run.program);
     }
 
     it("leaves no policy that blocks `destroy`", async () => {
@@ -56,14 +56,14 @@ describe("an update that did not finish, on AWS's provider", function () {
     it("stops the revert through the plugin too", async () => {
         await gate.stack.up(inPlugin("ada"));
         await kill("UpdateAssumeRolePolicy ci", () => gate.stack.up(inPlugin("ada", "eve")));
-        await followStop(gate.stack.up(inPlugin("ada")), /sso-ci did not match the state/);
+        await followStop(inPlugin("ada"), /sso-ci did not match the state/);
         assert.match((await gate.stack.up(inPlugin("ada"))).stdout, /- eve/);
     });
 
     it("restores what a killed destroy has deleted", async () => {
         await gate.stack.up(inNode("ada"));
         await kill("DeleteRolePolicy ci all", () => gate.stack.destroy());
-        await followStop(gate.stack.up(inNode("ada")), /sso-ci-all-policy was deleted/);
+        await followStop(inNode("ada"), /sso-ci-all-policy was deleted/);
         await gate.stack.up(inNode("ada"));
         assert.ok(calls.names.includes("PutRolePolicy ci all"), calls.names.join(", "));
     });

@@ -1,4 +1,5 @@
 /** Checks the promise of every gate on the real engine: between any two calls, everyone protected still gets in. */
+import type { PulumiFn } from "@pulumi/pulumi/automation";
 import assert from "node:assert/strict";
 import { exec } from "node:child_process";
 import { promisify } from "node:util";
@@ -58,11 +59,14 @@ export function findPrintedCommand(error: string): string | undefined {
 export async function runPrintedCommand(
     { stack, shellEnvironment }: Pick<RunningGate<string>, "stack" | "shellEnvironment">,
     command: string,
+    program: PulumiFn,
 ): Promise<void> {
     for (const part of command.split(" && ")) {
-        const [program, ...args] = (part.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
-        if (program === "pulumi") await stack.command(args);
-        else await promisify(exec)(part, { env: shellEnvironment });
+        const [name, ...args] = (part.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
+        const target = args.filter((_word, index) => args[index - 1] === "--target");
+        if (name !== "pulumi") await promisify(exec)(part, { env: shellEnvironment });
+        // Only the Automation API can start an inline program.
+        else await (args[0] === "up" ? stack.up({ program, target, outputs: false }) : stack.command(args));
     }
 }
 
@@ -88,7 +92,7 @@ class Operator {
         if (remedies === MAX_REMEDIES) return error;
         const command = findPrintedCommand(error);
         if (command !== undefined) {
-            await runPrintedCommand(this.gate, command);
+            await runPrintedCommand(this.gate, command, program);
             return this.tryUp(change, options, remedies + 1);
         }
         const printed = /allowLockout:\s+"(.+?)"/.exec(error)?.[1];

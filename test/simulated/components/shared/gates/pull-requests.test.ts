@@ -56,8 +56,13 @@ const people = (oidc: object) => access({ oidc: { ...OIDC, ...oidc } });
 const groups = (more: object) => access({ groups: { ...GROUPS, ...more } });
 const policy = (name: string, used: string) =>
     together(
-        () => new Policy("shop", { name, policy: "# none" }),
         access(withWorkloads({ policies: [used] })),
+        () => new Policy("shop", { name, policy: "# none" }),
+    );
+const latePolicy = (name: string, used: string) =>
+    together(
+        access(withWorkloads({ policies: [used] })),
+        () => void pulumi.output(name).apply(() => new Policy("shop", { name, policy: "# none" })),
     );
 const NUMBERED = "repo:example@11/infra@22:ref:refs/heads/main";
 const ANY_BRANCH = "repo:example/infra:*";
@@ -248,6 +253,7 @@ describe("a harmless change", () => {
         ["an AppRole's range widened", pki(), pki({ certManager: { boundCidrs: ["10.0.0.0/16"] } })],
         ["a scope added", access(), people({ scopes: ["groups", "email"] })],
         ["a policy renamed in both places", policy("shop", "shop"), policy("store", "store")],
+        ["the same, out of reach", latePolicy("shop", "shop"), latePolicy("store", "store")],
         ["a protected group promoted", access(), groups({ developers: { administrators: true } })],
         [
             "a group's label renamed",

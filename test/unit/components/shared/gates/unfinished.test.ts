@@ -239,6 +239,13 @@ describe("the service", () => {
     });
 });
 
+test("the stop renews the provider's credentials in the state first", () => {
+    const stale = [{ urn: URN, properties: [], provider: "aws" }];
+    expect(disagreementError("sso", "prod", stale, []).message).toContain(
+        "  pulumi up --yes --stack prod --target aws && pulumi refresh ",
+    );
+});
+
 test("the stop has one command, which names only what differs", () => {
     const stale = [{ urn: URN, properties: ["assumeRolePolicy"] }];
     const leftovers = [{ child: "sso-new", remove: "aws iam delete-role --role-name new" }];
@@ -247,6 +254,6 @@ test("the stop has one command, which names only what differs", () => {
   sso-new was created, but is not in the state.
   sso-ci did not match the state in assumeRolePolicy.
 Run this command with the stack's credentials, which touches nothing else, and then repeat the update:
-  aws iam delete-role --role-name new && pulumi refresh --yes --stack prod --target '${URN}'`,
+  aws iam delete-role --role-name new && pulumi refresh --run-program=false --yes --stack prod --target '${URN}'`,
     );
 });
