@@ -55,9 +55,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             ],
         },
         clients: {
-            required: true,
             plain: true,
-            remedy: "Say who gets a client certificate, by name: { ada: {}, ci: {} }.",
             kind: "table",
             each: {
                 kind: "object",
@@ -86,6 +84,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 plain: true,
             },
         },
+        addresses: { plain: true, kind: "table", each: { kind: "list", each: { kind: "text" } } },
         rules: {
             plain: true,
             kind: "table",
@@ -211,6 +210,20 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 remove: { kind: "list", each: { kind: "text" } },
             },
         },
+        expiringKeys: {
+            plain: true,
+            kind: "object",
+            of: {
+                maxAccessKeyExpiration: {
+                    required: true,
+                    remedy: 'Give the maximum lifetime of access keys, for example "90d".',
+                    kind: "text",
+                },
+                expire: { kind: "table", each: { kind: "text" } },
+                remove: { kind: "list", each: { kind: "text" } },
+            },
+        },
+        secureMode: { plain: true, kind: "boolean" },
         deletionProtection: { plain: true, kind: "boolean" },
         allowLockout: { plain: true, kind: "text" },
     },

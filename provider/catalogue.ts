@@ -124,7 +124,7 @@ export const RESOURCE_TYPES = {
         ...OUTSCALE,
         outputs: ["found", "maxAccessKeyExpiration", "requireTrustedEnv"],
         secrets: ["probe", ...OUTSCALE.secrets],
-        limits: ["maxAccessKeyExpiration", "requireTrustedEnv"],
+        limits: ["maxAccessKeyExpiration", "requireTrustedEnv", "secureMode"],
     },
     "outscale:SdkProfile": {
         uses: "files",

@@ -1,14 +1,21 @@
 /** Emulates an OUTSCALE account without HTTP or signatures: holds its state, enforces its rules and runs calls. */
 import { randomUUID } from "node:crypto";
 import { ApiLog } from "./api-log";
+import { DEFAULT_ASSUMPTIONS, type Assumptions } from "./assumptions";
 import { calls } from "./calls";
 import { parseAddress } from "./addresses";
-import { EnforcementHistory, isAdmitted, type Caller } from "./enforcement";
+import { EnforcementHistory, isAdmitted, type Caller, type EnforcedState } from "./enforcement";
 import { errorResponse, gatewayErrors, Refusal, type EmulatedResponse } from "./refusals";
 import { isCall } from "./requests";
 import { isCallAllowed } from "./permissions";
 import { initialState, type AccountSeed } from "./state/seed";
-import type { AccessKeyRecord, AccountState, ApiAccessRuleRecord, CaRecord } from "./state/state";
+import {
+    isTrustedKey,
+    type AccessKeyRecord,
+    type AccountState,
+    type ApiAccessRuleRecord,
+    type CaRecord,
+} from "./state/state";
 import { readStateFile, writeStateFile } from "./state/state-file";
 
 export interface OutscaleAccountOptions extends AccountSeed {
@@ -31,6 +38,8 @@ export class OutscaleAccount {
     /** The delay before changes to rules, CAs and the policy are enforced. May be changed at any time. */
     public enforcementLagMs: number;
     public refuseDeleteOfUsedCa: boolean;
+    /** May be changed at any time. */
+    public readonly assumptions: Assumptions = { ...DEFAULT_ASSUMPTIONS };
     private state: AccountState;
     private readonly history = new EnforcementHistory();
     private readonly log: ApiLog;
@@ -135,11 +144,19 @@ export class OutscaleAccount {
     }
 
     private run(call: string, request: unknown, caller: Caller): Readonly<Record<string, unknown>> {
-        if (!isCall(call)) throw gatewayErrors.noSuchCall(call);
+        const { assumptions } = this;
+        const isRemoved = assumptions.removed !== "nothing" && /^(Create|Read|Update|Delete)Cas?$/.test(call);
+        if (!isCall(call) || isRemoved) throw gatewayErrors.noSuchCall(call);
         const now = this.now();
         const key = this.findKey(caller.accessKey ?? this.accessKey);
         requireUsableKey(key, now);
         if (!this.isAdmitted(caller, call)) throw gatewayErrors.unmatchedApiAccessRules();
+        if (this.getEnforcedState().policy.RequireTrustedEnvSecureMode === true) {
+            // OUTSCALE documents neither error.
+            if (!isTrustedKey(key))
+                throw gatewayErrors.authenticationFailed("The access key is not trusted.");
+            if (assumptions.restrictedCalls.includes(call)) throw gatewayErrors.notAuthorized();
+        }
         // The root user's keys have no UserName, and need no policy.
         const policies = this.state.users.find((user) => user.UserName === key.UserName)?.Policies ?? [];
         if (key.UserName !== null && !isCallAllowed(policies, call)) throw gatewayErrors.notAuthorized();
@@ -147,6 +164,7 @@ export class OutscaleAccount {
             now,
             userName: key.UserName,
             refuseDeleteOfUsedCa: this.refuseDeleteOfUsedCa,
+            assumptions,
             log: this.log,
         });
         if (state !== undefined) this.applyState(state, now);
@@ -157,10 +175,14 @@ export class OutscaleAccount {
         if (parseAddress(caller.sourceAddress) === undefined) {
             throw new Error(`The caller's source address '${caller.sourceAddress}' is not an IP address.`);
         }
-        const now = this.now();
+        const enforced = this.getEnforcedState();
+        const cas = this.assumptions.removed === "certificates" ? [] : enforced.cas;
+        return isAdmitted({ ...enforced, cas }, caller, call, this.now());
+    }
+
+    private getEnforcedState(): EnforcedState {
         const lagMs = this.enforcementLagMs;
-        const enforcedState = lagMs > 0 ? (this.history.at(now - lagMs) ?? this.state) : this.state;
-        return isAdmitted(enforcedState, caller, call, now);
+        return lagMs > 0 ? (this.history.at(this.now() - lagMs) ?? this.state) : this.state;
     }
 
     private findKey(accessKey: string): AccessKeyRecord | undefined {

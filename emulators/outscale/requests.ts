@@ -1,4 +1,4 @@
-/** Defines the strict request schema of each emulated OUTSCALE call, following API specification 1.42.0. */
+/** Defines the strict request schema of each emulated OUTSCALE call, following API specification 1.43.3. */
 import { z } from "zod";
 import { parameterErrors, type Refusal } from "./refusals";
 
@@ -95,6 +95,7 @@ export const requestSchemas = {
     UpdateApiAccessPolicy: requestSchema({
         MaxAccessKeyExpirationSeconds: integer,
         RequireTrustedEnv: boolean,
+        RequireTrustedEnvSecureMode: boolean,
     }),
     CreateAccessKey: requestSchema({
         ExpirationDate: string.optional(),

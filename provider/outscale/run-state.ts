@@ -20,12 +20,15 @@ export class RunState {
     readonly planCertificates: ClientCertificate[] = [];
     /** The certificate for Pulumi's configured key that the rules admit. It may be newer than the configured one. */
     ownCertificate?: ClientCertificate;
-    /** Whether rule changes that would lock out Pulumi itself are refused. */
-    preventsSelfLockout = false;
+    /** Whether the program admits no certificate, so that Pulumi must get in by its address. */
+    isWithoutCertificates = false;
     /** The clients' names, if they are protected because the program has no `protect`. */
     protectedByDefault?: readonly string[] | undefined;
     /** The protected names whose earlier certificates may stop working, as `allowLockout` confirms. */
     confirmedLockouts: readonly string[] = [];
+
+    /** From lockout/own-address.ts: where this run's calls come from. */
+    ownAddress?: Promise<string>;
 
     /** From binding/verify-account.ts: the credentials' account, and whether that is known to be the stack's. */
     accountId?: string;

@@ -82,7 +82,7 @@ const TOKEN = "pki:ClientCertificate";
  * The CAs' certificates that `check` has seen, by fingerprint. A client of AccountMfa stores only the fingerprint in
  * `authorityCertificatePem`, because the engine rewrites the whole state at every step.
  */
-const authorityPems = new Map<unknown, string>();
+const authorityPems = new Map<string, string>();
 
 /**
  * The resource is never replaced: an update issues a new certificate, and the previous one stays valid until it
@@ -211,7 +211,9 @@ function findAuthorityPem({ authorityCertificatePem: stored }: ClientCertificate
 
 /** The state of an older release has the certificate where the inputs have its fingerprint. */
 function isSameAuthority(stored: unknown, input: unknown): boolean {
-    return stored === input || stored === authorityPems.get(input);
+    return (
+        stored === input || (String(stored).startsWith("-----") && fingerprintSha1(String(stored)) === input)
+    );
 }
 
 /** In a preview, an authority whose certificate is unknown is taken to be renewed with the same key. */

@@ -1,9 +1,12 @@
 /** The scenario on OUTSCALE: an account is closed to keys alone, and stays open to this machine's address throughout. */
 import assert from "node:assert/strict";
 import { isIPv4 } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { createOutscaleApi, type ClientCertificate } from "../../provider/outscale/api/client";
 import { createHttpsTransport } from "../../provider/outscale/api/https-transport";
+import { Declarations } from "../../provider/engine/declarations";
+import { findOwnAddress } from "../../provider/outscale/lockout/own-address";
 import { loadSettings } from "../../provider/outscale/settings";
 import { ACCOUNT } from "../support/outscale/account-program";
 import { withEnvironment } from "../support/shared/environment";
@@ -71,6 +74,29 @@ export async function createOutscaleScenario(target: Target, signal: AbortSignal
         args.backupIpRanges = [`${sourceIp}/32`];
         args.protect = [{ client: "operator" }, { name: "this-machine", sourceIp }];
     };
+    // An account without certificates depends on this to keep Pulumi in.
+    const findAddressByRequest = async () => {
+        const context = { client: api, now: () => new Date(), declared: new Declarations(), sleep };
+        assert.deepEqual([`${await findOwnAddress(context)}/32`], args.backupIpRanges);
+    };
+    const rewritePolicy = async () => {
+        const { ApiAccessPolicy: policy } = await api.call("ReadApiAccessPolicy", {});
+        assert.equal(
+            policy.RequireTrustedEnvSecureMode,
+            false,
+            "Use a spare account whose policy shows the secure mode as off.",
+        );
+        const written = await api.call("UpdateApiAccessPolicy", {
+            ...policy,
+            RequireTrustedEnvSecureMode: false,
+        });
+        assert.deepEqual(written.ApiAccessPolicy, policy);
+    };
+    const readTrust = async () => {
+        const { AccessKeys } = await api.call("ReadAccessKeys", {});
+        for (const { Trusted, ExpirationDate } of AccessKeys)
+            assert.ok(Trusted === false || (Trusted && ExpirationDate));
+    };
     const deploy = async () => {
         await project.configure("account", { args });
         ({ operator } = outputsSchema.parse(await project.up()).certificates);
@@ -103,6 +129,9 @@ Meanwhile, the rule that admits every address is deleted. Cockpit's rule stays, 
         steps: [
             ["the account has no authority yet", expectNoAuthority],
             ["the API log shows this machine's address", () => project.retry(10, findWayBack)],
+            ["the log has a call by its request id within two minutes", findAddressByRequest],
+            ["the policy shows the secure mode, and can be written as it is", rewritePolicy],
+            ["each access key says whether it is trusted", readTrust],
             ["a second address gets in with the key alone at first", callFromElsewhere, withoutProxy],
             ["AccountMfa is deployed", deploy],
             ["it then shows no change", () => project.run("pulumi preview --diff --expect-no-changes")],

@@ -1,6 +1,6 @@
 /** Summarises which callers OUTSCALE's API access rules admit, who depends on one rule, and which rules need no CA. */
 import type { AccessReport, IdentityReport } from "../explain/report";
-import { SESSION_EFFECT } from "../../../provider/outscale/policy/trusted-session";
+import { SECURE_MODE_EFFECT, SESSION_EFFECT } from "../../../provider/outscale/policy/trusted-session";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 
 /** Returns the verdict to display: "in part" if the rules admit only some of the identity's addresses. */
@@ -19,9 +19,19 @@ export function buildSummaryRows(
     formatRuleIds: (ids: readonly string[]) => string,
     maxNames: number,
 ): readonly (readonly string[])[] {
-    const sessionRows = policy?.requireTrustedEnv
-        ? [["no certificate", `in the trusted session, ${SESSION_EFFECT}, from the addresses of any rule`]]
-        : [];
+    const { requireTrustedEnv = false, secureMode = false } = policy ?? {};
+    const isWaiving = requireTrustedEnv && (!secureMode || rules.some(({ caIds }) => caIds.length > 0));
+    const sessionRows = [
+        ...(isWaiving
+            ? [
+                  [
+                      "no certificate",
+                      `in the trusted session, ${SESSION_EFFECT}, from the addresses of any rule`,
+                  ],
+              ]
+            : []),
+        ...(secureMode ? [["secure mode", SECURE_MODE_EFFECT]] : []),
+    ];
     if (identities.length === 0) return sessionRows;
     const listNamesWithVerdict = (verdict: string): readonly string[] =>
         identities.filter((identity) => formatVerdict(identity) === verdict).map(({ name }) => name);

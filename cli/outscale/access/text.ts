@@ -1,4 +1,5 @@
 /** Renders the report of `portcullis access explain` as text for the terminal. */
+import { SECURE_MODE_EFFECT } from "../../../provider/outscale/policy/trusted-session";
 import type {
     AccessReport,
     AccessSource,
@@ -295,6 +296,7 @@ function buildTrustedSessionRows(policy: PolicyReport | null, limits: Limits): R
             : `access keys expire after at most ${seconds} seconds`;
     return [
         [`${requireTrustedEnv ? "on" : "off"}; ${lifetime}`],
+        ...(policy.secureMode ? [[`secure mode: ${SECURE_MODE_EFFECT}`]] : []),
         ...blockers
             .slice(0, limits.names)
             .map((blocker) => [`${requireTrustedEnv ? "violated by" : "blocked by"}: ${blocker}`]),

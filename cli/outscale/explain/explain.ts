@@ -100,7 +100,14 @@ export function explainAccess(snapshot: AccountSnapshot, query: AccessQuery, at:
             rules: findRulesNamingCa(rules, ca.CaId),
             without: findLosses(accessByIdentity, (rule) => withoutAuthority([rule], ca.CaId)[0], at),
         })),
-        keys: snapshot.keys ? explainKeys(snapshot.keys, snapshot.callingKey, at) : null,
+        keys: snapshot.keys
+            ? explainKeys(
+                  snapshot.keys,
+                  snapshot.callingKey,
+                  at,
+                  snapshot.policy?.RequireTrustedEnvSecureMode,
+              )
+            : null,
         policy: snapshot.policy
             ? explainPolicy(snapshot.policy, rules, snapshot.keys ?? [], accessByIdentity, at)
             : null,

@@ -7,8 +7,9 @@ export function explainKeys(
     keys: readonly OwnedKey[],
     callingKey: string | undefined,
     at: Date,
+    isSecureMode = false,
 ): readonly KeyReport[] {
-    const usableKeys = keys.filter((key) => isUsable(key, at));
+    const usableKeys = keys.filter((key) => isUsable(key, at) && (!isSecureMode || key.isTrusted === true));
     return keys.map((key) => {
         const otherKeys = usableKeys.filter((other) => other.userName === key.userName && other !== key);
         const { accessKeyId: id, state } = key;
@@ -18,6 +19,7 @@ export function explainKeys(
             state,
             tag: key.tag ?? null,
             expiresAt: key.expirationDate ?? null,
+            isTrusted: key.isTrusted === true,
             isUsable: usableKeys.includes(key),
             isLastUsable: usableKeys.includes(key) && otherKeys.length === 0,
             isCalling: id === callingKey,

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { UNKNOWN_SENTINELS } from "../../../provider/engine/unknown-sentinels";
 import type { ApiAccessPolicy } from "../../../provider/outscale/api/objects";
 import type { ApiRule } from "../../../provider/outscale/lockout/account-access";
-import { maxExpirationSchema, toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
+import { limitSchema, toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
 import {
     matchesCriteria,
     recordedRuleSchema,
@@ -136,8 +136,9 @@ function parseRetirement({ name, inputs }: PreviewStep): readonly ((rule: ApiRul
 }
 
 const policySchema = z.object({
-    maxAccessKeyExpiration: maxExpirationSchema.catch(undefined),
-    requireTrustedEnv: z.boolean().catch(false),
+    maxAccessKeyExpiration: limitSchema.catch(undefined),
+    requireTrustedEnv: z.boolean().optional().catch(false),
+    secureMode: z.boolean().optional().catch(undefined),
     onlyRelax: z.boolean().catch(false),
 });
 
@@ -147,11 +148,21 @@ function applyPolicyStep(
     step: PreviewStep,
 ): ApiAccessPolicy | undefined {
     if (step.isUnchanged) return policy;
-    const { maxAccessKeyExpiration, requireTrustedEnv, onlyRelax } = policySchema.parse(step.inputs ?? {});
+    const { maxAccessKeyExpiration, requireTrustedEnv, secureMode, onlyRelax } = policySchema.parse(
+        step.inputs ?? {},
+    );
     if (onlyRelax)
-        return policy && { ...policy, RequireTrustedEnv: policy.RequireTrustedEnv && requireTrustedEnv };
+        return (
+            policy && {
+                ...policy,
+                RequireTrustedEnv: policy.RequireTrustedEnv && requireTrustedEnv !== false,
+            }
+        );
+    // A secure mode that the program does not mention may stay.
+    const isSecure = secureMode ?? policy?.RequireTrustedEnvSecureMode === true;
     return {
         MaxAccessKeyExpirationSeconds: toMaxExpirationSeconds(maxAccessKeyExpiration),
-        RequireTrustedEnv: requireTrustedEnv,
+        RequireTrustedEnv: requireTrustedEnv === true,
+        ...(isSecure && { RequireTrustedEnvSecureMode: true }),
     };
 }

@@ -4,6 +4,8 @@ import type { OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";
 import { isRealAccountId } from "../../../provider/outscale/binding/verify-account";
+import { WITHOUT_CA_CALLS } from "../../../provider/outscale/api/remedies";
+import { readCasIfOffered } from "../../../provider/outscale/rule/rule-calls";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { OutscaleSettings } from "../../../provider/outscale/settings";
 import { addPlaceholderCas, type AccountSnapshot } from "./explain";
@@ -15,7 +17,11 @@ export async function readAccount(
 ): Promise<AccountSnapshot> {
     const { ApiAccessRules: rules } = await api.call("ReadApiAccessRules", {});
     const notes: string[] = [];
-    const cas = await readIfPermitted("The CAs", api.call("ReadCas", {}), notes);
+    const cas = await readIfPermitted(
+        "The CAs",
+        readCasIfOffered(api).then((all) => all ?? void notes.push(WITHOUT_CA_CALLS)),
+        notes,
+    );
     const policy = await readIfPermitted("The API access policy", api.call("ReadApiAccessPolicy", {}), notes);
     const visible = await readIfPermitted("The access keys", listVisibleKeys(api), notes);
     // Only a user of EIM, OUTSCALE's IAM, is named as the caller.
@@ -26,7 +32,7 @@ export async function readAccount(
     return {
         source: { kind: "account", endpoint, region },
         rules,
-        cas: cas?.Cas ?? addPlaceholderCas([], rules),
+        cas: cas ?? addPlaceholderCas([], rules),
         policy: policy?.ApiAccessPolicy,
         keys: visible?.keys,
         callingKey: accessKey,

@@ -133,7 +133,9 @@ export interface KeyReport {
     readonly tag: string | null;
     /** Null if the key never expires. An unparsable date appears as the API returned it. */
     readonly expiresAt: string | null;
-    /** Whether the key is active and known not to have expired. */
+    /** Whether the key is known to expire, and to have been made in Cockpit after multi-factor sign-in. */
+    readonly isTrusted: boolean;
+    /** Whether the key is active, known not to have expired and, in the secure mode, trusted. */
     readonly isUsable: boolean;
     /** Whether this is its owner's only usable key. */
     readonly isLastUsable: boolean;
@@ -145,6 +147,8 @@ export interface PolicyReport {
     readonly maxAccessKeyExpirationSeconds: number;
     /** Whether OUTSCALE's "trusted session" is on: only calls that manage access then need a client certificate. */
     readonly requireTrustedEnv: boolean;
+    /** Whether only trusted access keys work. */
+    readonly secureMode: boolean;
     /** One message for each problem that prevents enabling a trusted session. */
     readonly blockers: readonly string[];
     /** The losses if every rule without a CA were deleted, which is a precondition of a trusted session. */

@@ -10,6 +10,7 @@ import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs
 const policySchema = z.object({
     maxAccessKeyExpiration: z.string().optional(),
     requireTrustedEnv: z.boolean().default(false),
+    secureMode: z.boolean().optional(),
     /** If true, the resource only loosens the account's policy, and never tightens it. */
     onlyRelax: z.boolean().default(false),
 });
@@ -26,5 +27,6 @@ export function extractPolicy(resources: readonly ExportedResource[]): ApiAccess
     return {
         MaxAccessKeyExpirationSeconds: toMaxExpirationSeconds(declared.maxAccessKeyExpiration),
         RequireTrustedEnv: declared.requireTrustedEnv,
+        ...(declared.secureMode === true && { RequireTrustedEnvSecureMode: true }),
     };
 }

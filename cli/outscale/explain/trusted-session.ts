@@ -17,7 +17,11 @@ import type { PolicyReport } from "./report";
  * Source: OUTSCALE user guide, "Activating a Trusted Session"; UpdateApiAccessPolicy in the API's specification.
  */
 export function explainPolicy(
-    { MaxAccessKeyExpirationSeconds: maxKeySeconds, RequireTrustedEnv }: ApiAccessPolicy,
+    {
+        MaxAccessKeyExpirationSeconds: maxKeySeconds,
+        RequireTrustedEnv,
+        RequireTrustedEnvSecureMode: secureMode = false,
+    }: ApiAccessPolicy,
     rules: readonly AccessRule[],
     keys: readonly OwnedKey[],
     accesses: readonly IdentityAccess[],
@@ -27,12 +31,15 @@ export function explainPolicy(
     return {
         maxAccessKeyExpirationSeconds: maxKeySeconds,
         requireTrustedEnv: RequireTrustedEnv,
+        secureMode,
         blockers: [
             ...(maxKeySeconds > 0 ? [] : [noMaximumMessage]),
-            ...findBlockingRules(rules).map(describeBlockingRule),
+            ...findBlockingRules(secureMode ? [] : rules).map(describeBlockingRule),
             ...findBlockingKeys(keys, maxKeySeconds, at).map(describeBlockingKey),
         ],
         // Simulate deleting every rule that names no CA, since a trusted session does not allow those rules.
-        losses: findLosses(accesses, (rule) => (rule.authorities.length > 0 ? rule : undefined), at),
+        losses: secureMode
+            ? []
+            : findLosses(accesses, (rule) => (rule.authorities.length > 0 ? rule : undefined), at),
     };
 }

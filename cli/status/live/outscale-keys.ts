@@ -7,6 +7,7 @@ import {
     type OwnedKey,
 } from "../../../provider/outscale/access-key/account-keys";
 import { describeSettings, findRevivals } from "../../../provider/outscale/access-key/adoption";
+import { ENDED_KEY_ADVICE } from "../../../provider/outscale/access-key/drift";
 import { computeExpirationDate } from "../../../provider/outscale/access-key/timing";
 import type { OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
@@ -94,8 +95,7 @@ function compareKey(key: DeclaredKey, live: OwnedKey | undefined): Observations 
     const text = `${subject} is ${describeSettings(live)}; declared: ${describeSettings(key)}.`;
     if (!mayEndSooner) {
         const isSame = key.state === live.state && isSameInstant(key.expirationDate, live.expirationDate);
-        const undo =
-            "`pulumi up --refresh` restores a key, and so reactivates one that was ended by hand, unless you remove it from the program.";
+        const undo = findRevivals(live, key).length > 0 ? ENDED_KEY_ADVICE : "Run `pulumi up`.";
         return isSame ? [] : [changed(text, undo)];
     }
     // No update sets the date of an earlier key, or of one in `expire`, a second time.

@@ -10,9 +10,12 @@ import { readPolicy } from "../../../provider/outscale/policy/account-record";
 import { toMaxExpirationSeconds } from "../../../provider/outscale/policy/inputs";
 import {
     formatSessionEnding,
+    SECURE_MODE_EFFECT,
     SESSION_EFFECT,
     type Policy,
 } from "../../../provider/outscale/policy/trusted-session";
+import { WITHOUT_CA_CALLS } from "../../../provider/outscale/api/remedies";
+import { readCasIfOffered } from "../../../provider/outscale/rule/rule-calls";
 import { hasSameRanges } from "../../../provider/outscale/rule/rule-equality";
 import { resolveAccountSettings } from "../../outscale/access/account-settings";
 import { readState } from "../../outscale/explain/read-state";
@@ -31,13 +34,14 @@ const proofSchema = z.object({
 const policySchema = z.object({
     maxAccessKeyExpiration: z.string().optional(),
     requireTrustedEnv: z.boolean().default(false),
+    secureMode: z.boolean().optional(),
     onlyRelax: z.boolean().default(false),
 });
 
 /** The outputs that a refresh overwrites with the account's values, by type, with the defaults of their inputs. */
 const REFRESHED_OUTPUTS: Readonly<Record<string, object>> = {
     ApiAccessRule: { caIds: [], cns: [], ipRanges: [] },
-    ApiAccessPolicy: { requireTrustedEnv: false, maxAccessKeyExpiration: undefined },
+    ApiAccessPolicy: { requireTrustedEnv: false, maxAccessKeyExpiration: undefined, secureMode: undefined },
     AccessKey: { state: "ACTIVE", expirationDate: undefined },
 };
 
@@ -118,7 +122,7 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
     const api = await connect(resources, context);
     const { ApiAccessRules: liveRules } = await api.call("ReadApiAccessRules", {});
     await assertStackAccount(api, resources, liveRules);
-    const liveCas = cas.length === 0 ? [] : (await api.call("ReadCas", {})).Cas;
+    const liveCas = cas.length === 0 ? [] : await readCasIfOffered(api);
     // A trusted session waives the certificates that the stack's rules and CAs stand for, whoever has turned it on.
     const livePolicy = await readPolicy(api);
     const knownIds = new Set([
@@ -142,14 +146,19 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
             .filter(({ ruleId }) => !liveRules.some(({ ApiAccessRuleId }) => ApiAccessRuleId === ruleId))
             .map(({ name, ruleId = "" }) => `The rule ${ruleId} ("${name}") was deleted.`),
         ...cas
-            .filter(({ CaId }) => !liveCas.some((live) => live.CaId === CaId))
+            .filter(({ CaId }) => liveCas?.some((live) => live.CaId === CaId) === false)
             .map(({ CaId }) => `The CA ${CaId} was deleted.`),
     ];
     const seen = [
         ...differences.map((text) => changed(text)),
         ...otherRules.map(describeOther),
-        ...comparePolicy(policy, livePolicy),
+        ...comparePolicy(
+            policy,
+            livePolicy,
+            liveRules.some(({ CaIds }) => CaIds.length > 0),
+        ),
     ];
+    if (liveCas === undefined) seen.push(changed("The CAs cannot be compared.", WITHOUT_CA_CALLS));
     if (proven.includes(undefined))
         seen.push({ kind: "unchecked", text: "rules that a refresh found deleted: their list is encrypted" });
     return judgeObservations(seen, "The access rules are as deployed.");
@@ -179,16 +188,34 @@ async function assertStackAccount(
     );
 }
 
-function comparePolicy(declared: z.output<typeof policySchema> | undefined, live: Policy): Observation[] {
+function comparePolicy(
+    declared: z.output<typeof policySchema> | undefined,
+    live: Policy,
+    hasCa: boolean,
+): Observation[] {
     const seen: Observation[] = [];
-    if (live.requireTrustedEnv && declared?.requireTrustedEnv !== true) {
+    if (live.secureMode === true && declared?.secureMode !== true)
+        seen.push(
+            changed(
+                `The secure mode was turned on: ${SECURE_MODE_EFFECT}.`,
+                "Declare `secureMode: true` to keep it, or `secureMode: false` to turn it off.",
+            ),
+        );
+    if (live.secureMode !== true && declared?.secureMode === true)
+        seen.push(changed("The secure mode was turned off: untrusted access keys work again."));
+    if (
+        live.requireTrustedEnv &&
+        declared?.requireTrustedEnv !== true &&
+        (hasCa || live.secureMode !== true)
+    ) {
         const text = `The trusted session was turned on: ${SESSION_EFFECT}.`;
         seen.push({ kind: "added", text, undo: `To turn it off, ${formatSessionEnding(live)}.` });
     }
     if (declared === undefined) return seen;
-    if (declared.requireTrustedEnv && !live.requireTrustedEnv)
+    if (declared.requireTrustedEnv && declared.secureMode !== true && !live.requireTrustedEnv)
         seen.push(changed("The trusted session was turned off."));
-    if (live.maxAccessKeyExpirationSeconds !== toMaxExpirationSeconds(declared.maxAccessKeyExpiration))
+    const { maxAccessKeyExpiration: limit } = declared;
+    if (limit !== undefined && live.maxAccessKeyExpirationSeconds !== toMaxExpirationSeconds(limit))
         seen.push(changed("The maximum lifetime of access keys was changed."));
     return seen;
 }

@@ -1,4 +1,4 @@
-/** Defines the AccountMfa component, which makes an OUTSCALE account require client certificates. */
+/** Defines the AccountMfa component, which guards an OUTSCALE account by certificates, addresses and its policy for keys. */
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import type { AccountMfaArgs } from "./args";
@@ -48,10 +48,10 @@ export interface AccessKeyOutput {
 }
 
 /**
- * Makes an OUTSCALE account require client certificates. It checks the planned rules, then creates a CA, rules
- * for its certificates, and a rule for a backup address. A live check (a "proof") verifies that these rules admit every
+ * Makes an OUTSCALE account require client certificates, or admit only some addresses and trusted keys. It checks the
+ * planned rules, then creates them, and a CA if there are `clients`. A live check (a "proof") verifies that these rules admit every
  * caller in `protect`. Only then are the default rules, which admit anyone, deleted ("retired"). A final proof runs
- * before any other deletion, and before enabling the optional trusted session, in which most calls need no certificate.
+ * before any other deletion, and before the optional policy for keys: expiry, the trusted session, or the secure mode.
  * Destroying the component relaxes the account's API access policy, then restores the default rules.
  */
 export class AccountMfa extends Component {
@@ -59,7 +59,7 @@ export class AccountMfa extends Component {
     public readonly authorityPems: pulumi.Output<string[]>;
     /** Ids of the CAs on the account, in the same order. */
     public readonly caIds: pulumi.Output<string[]>;
-    /** Ids of the component's rules, by name: `<rule>-<authority>` (such as `certificate-1`) or `backup`. */
+    /** Ids of the component's rules, by name: `<rule>-<authority>` (such as `certificate-1`), `backup`, or a name in `addresses`. */
     public readonly ruleIds: pulumi.Output<Record<string, string>>;
     /** Certificates and private keys of the clients, by name; encrypted in state. */
     public readonly certificates: pulumi.Output<Record<string, ClientOutput>>;
@@ -80,10 +80,18 @@ export class AccountMfa extends Component {
         const context = this.createChildContext(settings);
         // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
         const savedOutputs = readSavedOutputs(this, context.readChildren);
-        const hints = buildSavedOutputHints(this, context, Object.keys(settings.clients), opts, savedOutputs);
+        const hints = buildSavedOutputHints(
+            this,
+            context,
+            Object.keys(settings.clients ?? {}),
+            opts,
+            savedOutputs,
+        );
 
-        const authorities = createAuthorities(name, settings.authority, this, hints);
-        const clients = createClients(name, settings.clients, authorities.issuer, this);
+        const authorities = settings.clients
+            ? createAuthorities(name, settings.authority, this, hints)
+            : { accepted: [] };
+        const clients = createClients(name, settings.clients ?? {}, authorities, this);
         const operator = chooseOperator(settings, clients, savedOutputs);
         const setup: Setup = { name, args: settings, parent: this, authorities, clients, operator };
         const plan = createPlan(setup, hints, context.readChildren);

@@ -161,7 +161,7 @@ export interface ProfileArgs extends Pick<
 /** A PKCS#12 file of a client, for browsers and Cockpit v2; see `pki.Pkcs12Bundle`. */
 export type BundleArgs = Pick<Pkcs12BundleArgs, "password" | "encryption" | "friendlyName" | "iterations">;
 
-/** OUTSCALE's trusted session: a policy under which every rule requires a certificate, and every access key expires. */
+/** The account's policy for access keys, under which every one of them expires. */
 export interface TrustedSessionArgs {
     /**
      * Maximum lifetime of every access key of the account, for example "90d". Every key of the root user and of every
@@ -188,11 +188,15 @@ export interface AccountMfaArgs extends LockoutArgs {
      */
     authority?: MadeAuthorityArgs | GivenAuthorityArgs;
     /**
-     * The clients, by name. Each gets a certificate, or has one of its own.
-     *
-     * @remedy Say who gets a client certificate, by name: { ada: {}, ci: {} }.
+     * The clients, by name. Each gets a certificate, or has one of its own. Default: none, and no CA either, so that
+     * `addresses` or `keepDefaultRule` is required.
      */
-    clients: Record<string, IssuedClientArgs | GivenClientArgs>;
+    clients?: Record<string, IssuedClientArgs | GivenClientArgs>;
+    /**
+     * Addresses or CIDR ranges from which an access key works without a certificate, by a name for each rule. They are
+     * checked as `backupIpRanges` are. Default: none.
+     */
+    addresses?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
     /**
      * Rules for holders of certificates, by name. Each is created once for each accepted CA (`certificate-1`).
      * Default: one rule, `certificate`, for every client.
@@ -207,12 +211,12 @@ export interface AccountMfaArgs extends LockoutArgs {
     onlyClients?: boolean;
     /**
      * Addresses or CIDR ranges that are admitted without a certificate, in case certificates fail. Addresses for
-     * documentation, such as 192.0.2.10, are refused for a real account. Removing the argument needs `allowLockout`, and so
-     * does a range wider than a /8, or than a /16 of IPv6. Default: none.
+     * documentation, such as 192.0.2.10, are refused for a real account. Removing the argument needs `allowLockout`, unless there are
+     * `addresses`, and so does a range wider than a /8, or than a /16 of IPv6. Default: none.
      */
     backupIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * The identities that no change may lock out. Default: every client, from any IPv4 address. A name must mean the
+     * The identities that no change may lock out. Default: every client, from any IPv4 address, and `addresses`. A name must mean the
      * same identity in every deployment.
      */
     protect?: (ProtectedClientArgs | ProtectedIdentityArgs)[];
@@ -254,13 +258,21 @@ export interface AccountMfaArgs extends LockoutArgs {
     bundles?: Record<string, BundleArgs>;
     /**
      * Turns on the trusted session, as the last step. If keys or rules would prevent that, they are listed before the
-     * account is changed, and already by a preview with credentials. Cannot be combined with `backupIpRanges`,
+     * account is changed, and already by a preview with credentials. Without `secureMode`, it cannot be combined with `addresses`, `backupIpRanges`,
      * `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy relaxes the policy first.
      * Removing this argument relaxes the policy at the end of that deployment, so wait for the next deployment to add
      * rules without a certificate, or keys that never expire. Default: off, and an account whose session was turned on
      * elsewhere is refused.
      */
     trustedSession?: TrustedSessionArgs;
+    /** Makes every access key expire, as `trustedSession` does, but waives no certificate and allows any rule. Default: off. */
+    expiringKeys?: TrustedSessionArgs;
+    /**
+     * Whether only trusted access keys work: those that expire, and were made in Cockpit after multi-factor sign-in. It
+     * is the last step, includes the trusted session, and needs `expiringKeys` or `trustedSession`. Default: a mode that
+     * was turned on elsewhere stays on, and the component's own is turned off.
+     */
+    secureMode?: boolean;
     /** Whether `destroy` and removing the component are refused. Either would open the account again. Default: true. */
     deletionProtection?: boolean;
 }

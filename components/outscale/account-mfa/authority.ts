@@ -31,7 +31,8 @@ export interface Issuer {
 export interface Authorities {
     /** Starts with the issuing authority. */
     readonly accepted: readonly AcceptedAuthority[];
-    readonly issuer: Issuer;
+    /** Absent in a component without `clients`. */
+    readonly issuer?: Issuer;
 }
 
 export function createAuthorities(

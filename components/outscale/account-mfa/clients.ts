@@ -11,6 +11,8 @@ import { ClientCertificate } from "../../../provider/pki/classes/client-certific
 import type { AccountMfaArgs, GivenClientArgs, IssuedClientArgs, ProtectedClientArgs } from "./args";
 import type { Authorities, Issuer } from "./authority";
 import { UNPROTECTED } from "./options";
+import { ANY_IPV4 } from "../../../provider/shared/ranges";
+import type { AccountSettings } from "./schema";
 import { findClient } from "./references";
 import { withHints } from "./hints";
 import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
@@ -30,10 +32,11 @@ export interface Client {
 
 export function createClients(
     componentName: string,
-    args: AccountMfaArgs["clients"],
-    issuer: Issuer,
+    args: NonNullable<AccountMfaArgs["clients"]>,
+    { issuer }: Authorities,
     parent: pulumi.Resource,
 ): readonly Client[] {
+    if (issuer === undefined) return [];
     const fingerprint = issuer.certificatePem.apply((pem) => certificateFieldOrEmpty(pem, fingerprintSha1));
     return Object.entries(args).map(([clientName, clientArgs]) => {
         if ("certificatePem" in clientArgs) return useExistingCertificate(clientName, clientArgs);
@@ -101,15 +104,22 @@ function issueCertificate(
     return { ...client, ...pair, listCredentials };
 }
 
-/** Resolves `protect`: the identities that no change may lock out. Default: every client, from any address. */
+/** Resolves `protect`: the identities that no change may lock out. Default: every client, from any address, and `addresses`. */
 export function buildProtectedIdentities(
-    protect: AccountMfaArgs["protect"],
+    { protect, addresses, clients: given, keepDefaultRule }: AccountSettings,
     clients: readonly Client[],
     { accepted: acceptedAuthorities }: Authorities,
 ): ProtectedIdentityArgs[] {
     const authorityPems = acceptedAuthorities.map(({ certificatePem }) => certificatePem);
     const allClients = clients.map(({ name }): ProtectedClientArgs => ({ client: name }));
-    return (protect ?? allClients).map((entry): ProtectedIdentityArgs => {
+    const ranges =
+        given === undefined && keepDefaultRule ? { ...addresses, "default-rule": [ANY_IPV4] } : addresses;
+    // A rule admits its own ranges, so the first can stand for all.
+    const allAddresses = Object.entries(ranges).map(([label, list]) => ({
+        name: `the address of ${label}`,
+        sourceIp: pulumi.output(list).apply(([first = ""]) => first),
+    }));
+    return (protect ?? [...allClients, ...allAddresses]).map((entry): ProtectedIdentityArgs => {
         if (!("client" in entry)) return entry;
         const { certificatePem } = findClient(entry.client, clients, "protect");
         const source = entry.sourceIp === undefined ? {} : { sourceIp: entry.sourceIp };

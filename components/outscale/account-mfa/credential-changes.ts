@@ -18,7 +18,7 @@ import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
 import { report } from "../../shared/warn";
 import { listGenerations } from "./authority";
-import { isSessionDeployed } from "./outputs/pending-session";
+import { findPolicy, isSessionDeployed, wantsSession } from "./outputs/pending-session";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import type { Setup } from "./setup";
 
@@ -94,7 +94,11 @@ async function listClientChanges(
             .map((item) => [item.holder, item.keyFingerprint]),
     );
     const changes = clients.map(async ({ name: who, certificatePem }): Promise<KeyChange[]> => {
-        const [client = {}, before, key] = [args.clients[who], deployed.get(`client-${who}`), keys.get(who)];
+        const [client = {}, before, key] = [
+            args.clients?.[who],
+            deployed.get(`client-${who}`),
+            keys.get(who),
+        ];
         if (key === undefined) return [];
         const isGiven = "certificatePem" in client;
         const { pem, validity } = await resolve(
@@ -137,6 +141,7 @@ async function listAuthorityChanges(
     deployed: Deployed,
     { exposedAuthorities }: RawSavedOutputs = {},
 ): Promise<readonly KeyChange[]> {
+    if (authorities.issuer === undefined) return [];
     const wasOutside =
         (Array.isArray(exposedAuthorities) && exposedAuthorities.length === 0) ||
         [...deployed.values()].some((each) => (each.privateKeyFile ?? each.authorityKeyFile) !== undefined);
@@ -174,19 +179,24 @@ async function listSessionChanges(
     children: readonly DeployedChild[],
     deployed: Deployed,
 ): Promise<readonly KeyChange[]> {
-    const [who, wasOn] = ["every access key", isSessionDeployed(children)];
+    const [who, policy, keyPolicy] = [
+        "every access key",
+        findPolicy(children),
+        args.trustedSession ?? args.expiringKeys,
+    ];
     const without = "without a certificate, for calls that do not manage access";
-    if (args.trustedSession === undefined)
-        return wasOn
-            ? [{ who, loss: without, gain: "with a life that the trusted session no longer limits" }]
-            : [];
-    const session = await resolve(args.trustedSession);
-    const gain = wasOn
-        ? describeLonger(
-              "with a life of up to",
-              deployed.get("policy")?.maxAccessKeyExpiration,
-              session.maxAccessKeyExpiration,
-          )
-        : without;
-    return [{ who, gain }, ...listAuditChanges(deployed.get("keys"), session, new Date())];
+    const wasWaived = isSessionDeployed(children) && children.some(({ suffix }) => suffix.startsWith("ca-"));
+    const isWaived = wantsSession(args) && args.clients !== undefined;
+    const waiver = {
+        who: args.secureMode === true ? "every trusted access key" : who,
+        ...(wasWaived && !isWaived && { loss: without }),
+        ...(isWaived && !wasWaived && { gain: without }),
+    };
+    if (keyPolicy === undefined)
+        return [waiver, { who, gain: policy && "with a life that the account's policy no longer limits" }];
+    const session = await resolve(keyPolicy);
+    const gain =
+        policy &&
+        describeLonger("with a life of up to", policy.maxAccessKeyExpiration, session.maxAccessKeyExpiration);
+    return [waiver, { who, gain }, ...listAuditChanges(deployed.get("keys"), session, new Date())];
 }

@@ -5,7 +5,13 @@ import { ApiAccessPlan } from "../../../provider/outscale/classes/api-access-pla
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
 import type { ProtectedIdentityArgs, SharedArgs } from "../../../provider/outscale/classes/shared";
 import type { ReadChildren } from "../../shared/state/find-deployment";
-import { describePendingSession, isSessionDeployed } from "./outputs/pending-session";
+import {
+    describePendingSession,
+    hasOwnSecureMode,
+    isSessionDeployed,
+    planSecureMode,
+    wantsSession,
+} from "./outputs/pending-session";
 import { buildProtectedIdentities } from "./clients";
 import { HIDE_DIFFS } from "./options";
 import { withHints, type HintArgs } from "./hints";
@@ -46,7 +52,7 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
     const { credentials, argument = "operator" } = operator;
     const names = nameInputs({ "clientCertificates[0]": argument });
     const certificateArgs = credentials === undefined ? {} : { clientCertificates: credentials, ...names };
-    const protectedIdentities = buildProtectedIdentities(args.protect, clients, authorities);
+    const protectedIdentities = buildProtectedIdentities(args, clients, authorities);
     const managedRules = buildManagedRules(args, authorities.accepted, clients);
     const defaultRules = listDefaultRules(args);
     // For each default rule that the user keeps, declare a resource that reads the rule's id and IP ranges.
@@ -81,13 +87,15 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
         }),
     };
     const keylessClients =
-        credentials === undefined
+        credentials === undefined && args.clients !== undefined
             ? clients.map(({ commonName, certificatePem }) => ({ commonName, certificatePem }))
             : undefined;
     const deployed = canRunProviders() ? readChildren() : undefined;
     const sessionHints = {
         session: deployed?.then((children) => describePendingSession(args, children)),
         hadSession: deployed?.then(isSessionDeployed),
+        hadSecureMode: deployed?.then(hasOwnSecureMode),
+        secureMode: deployed?.then((children) => planSecureMode(args, children)),
     };
     const planHints = {
         ...hints,
@@ -112,6 +120,7 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
     return {
         // Whether the component creates the certificate authority itself.
         isMade: isAuthorityManaged(args),
+        isWithoutCertificates: args.clients === undefined,
         onlyClients: args.onlyClients,
         setsProtect: args.protect !== undefined,
         rules: managedRules.map((rule) => ({
@@ -124,6 +133,6 @@ function buildPlanHints(args: AccountSettings, managedRules: readonly ManagedRul
         knownRules: args.knownRules,
         inUse: args.inUse,
         allowLockout: args.allowLockout,
-        hasSession: args.trustedSession !== undefined,
+        hasSession: wantsSession(args),
     };
 }

@@ -33,7 +33,7 @@ export interface ManagedRule {
 }
 
 /**
- * Builds one rule for each certificate rule and authority, plus a backup rule that admits `backupIpRanges`. Dropping an
+ * Builds one rule for each certificate rule and authority, plus those of `addresses` and `backupIpRanges`. Dropping an
  * authority thus only deletes rules, and Pulumi runs deletions last, after the check that the user keeps API access
  * (docs/adr/0004).
  */
@@ -51,9 +51,18 @@ export function buildManagedRules(
             return { name, suffix: `rule-${name}`, authority, criteria, ...commonNames };
         }),
     );
-    if (args.backupIpRanges === undefined) return certificateRules;
-    const criteria = { ipRanges: args.backupIpRanges };
-    return [...certificateRules, { name: "backup", suffix: "backup-rule", criteria }];
+    const { addresses, backupIpRanges } = args;
+    return [
+        ...certificateRules,
+        ...Object.entries(addresses).map(([name, ipRanges]) => ({
+            name,
+            suffix: `address-${name}`,
+            criteria: { ipRanges },
+        })),
+        ...(backupIpRanges
+            ? [{ name: "backup", suffix: "backup-rule", criteria: { ipRanges: backupIpRanges } }]
+            : []),
+    ];
 }
 
 /** Checks whether the component creates the authority. */

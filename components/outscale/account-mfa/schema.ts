@@ -78,12 +78,17 @@ const profilesSchema = z.record(z.string(), z.looseObject({})).check(
     }),
 );
 
+const DEFAULT_RULES = { certificate: {} };
+const rangesSchema = z
+    .array(ipRangeSchema)
+    .min(1, "The list is empty. Give an address or a range, or leave the argument out.");
+const keyPolicySchema = schemaFor<Args["trustedSession"]>().fields({ expire: allowNoValue(z.unknown()) });
+
 const argsSchema = schemaFor<AccountMfaArgs>().fields({
     authority: authoritySchema.prefault({}),
-    rules: z.record(z.string(), ruleSchema).prefault({ certificate: {} }),
-    backupIpRanges: z
-        .array(ipRangeSchema)
-        .min(1, "The list is empty. Give an address or a range, or leave the argument out."),
+    rules: z.record(z.string(), ruleSchema).prefault(DEFAULT_RULES),
+    backupIpRanges: rangesSchema,
+    addresses: z.record(z.string(), rangesSchema).default({}),
     protect: z.array(
         schemaFor<Args["protect"][number]>().fields({
             sourceIp: ipRangeSchema,
@@ -97,7 +102,8 @@ const argsSchema = schemaFor<AccountMfaArgs>().fields({
     accessKeys: z
         .record(z.string(), z.looseObject({}).check(childRule({ check: checkAccessKey })))
         .default({}),
-    trustedSession: schemaFor<Args["trustedSession"]>().fields({ expire: allowNoValue(z.unknown()) }),
+    trustedSession: keyPolicySchema,
+    expiringKeys: keyPolicySchema,
     profiles: profilesSchema.default({}),
     bundles: z
         .record(
@@ -111,15 +117,36 @@ const argsSchema = schemaFor<AccountMfaArgs>().fields({
 type Values = z.output<typeof argsSchema>;
 
 export const accountSchema = argsSchema.check(
+    rule(checkWayIn),
     rule(checkLabels),
     rule(checkIssuedClients),
     rule(checkGivenCertificates),
     rule(checkReferences),
-    rule(checkTrustedSession),
+    rule(checkModes),
+    rule(checkKeyPolicy),
 );
 export type AccountSettings = Settings<AccountMfaArgs, typeof accountSchema>;
 
-function checkLabels({ authority, rules }: Values, refuse: Refuse): void {
+function checkWayIn(args: Values, refuse: Refuse): void {
+    if (isGiven(args, "clients")) return;
+    if (Object.keys(args.addresses).length === 0 && !args.keepDefaultRule)
+        refuse(
+            "clients",
+            `Say who gets in: ${nameArgument("clients", "{ ada: {} }")} with certificates, or ${nameArgument("addresses", '{ office: ["…"] }')} without.`,
+        );
+    const isSet = {
+        authority: Object.keys(args.authority).length > 0,
+        rules: JSON.stringify(args.rules) !== JSON.stringify(DEFAULT_RULES),
+        operator: isGiven(args, "operator"),
+    };
+    for (const [name] of Object.entries(isSet).filter(([, value]) => value))
+        refuse(
+            name,
+            `${nameArgument(name)} is for certificates, and the program has no ${nameArgument("clients")}. Remove it.`,
+        );
+}
+
+function checkLabels({ authority, rules, addresses }: Values, refuse: Refuse): void {
     const labels =
         "certificates" in authority
             ? Object.keys(authority.certificates)
@@ -132,6 +159,12 @@ function checkLabels({ authority, rules }: Values, refuse: Refuse): void {
             "rules",
             `Two combinations of rule and CA would have the same name, "${duplicate}". Choose other names in ${nameArgument("rules")}, or other labels in ${nameArgument("authority.certificates")}.`,
         );
+    for (const label of Object.keys(addresses))
+        if ([...names, "backup", "default-rule", "cockpit-rule"].includes(label))
+            refuse(
+                `addresses["${label}"]`,
+                `The name "${label}" is that of another rule of the component. Choose another.`,
+            );
     if ("certificates" in authority)
         findIssuer(
             labels.map((label) => ({ label })),
@@ -176,7 +209,7 @@ function checkGivenCertificates(args: Values, refuse: Refuse): void {
 
 /** Checks that the clients and access keys that other arguments name exist. */
 function checkReferences(args: Values, refuse: Refuse): void {
-    const clients = Object.entries(args.clients).map(([name, client]) => {
+    const clients = Object.entries(args.clients ?? {}).map(([name, client]) => {
         const hasKey =
             "certificatePem" in client ? isGiven(client, "privateKeyPem") : !isGiven(client, "csrPem");
         return { name, ...(hasKey && { privateKeyPem: UNKNOWN }) };
@@ -200,30 +233,50 @@ function checkReferences(args: Values, refuse: Refuse): void {
     refuseAll(refuse, failures);
 }
 
-function checkTrustedSession(args: Values, refuse: Refuse): void {
-    if (!isGiven(args, "trustedSession")) return;
-    const session = ifKnown(args, "trustedSession");
+function checkModes(args: Values, refuse: Refuse): void {
+    const [hasSession, hasKeys] = [isGiven(args, "trustedSession"), isGiven(args, "expiringKeys")];
+    if (hasSession && hasKeys)
+        refuse(
+            "expiringKeys",
+            `${nameArgument("trustedSession")} makes the keys expire too. Remove one of the two.`,
+        );
+    if (ifKnown(args, "secureMode") === true) {
+        if (!hasSession && !hasKeys)
+            refuse(
+                "secureMode",
+                `The secure mode needs a maximum lifetime of access keys. Set ${nameArgument("expiringKeys", '{ maxAccessKeyExpiration: "90d" }')}.`,
+            );
+        return;
+    }
     const addressRule = isGiven(args, "backupIpRanges")
         ? "backupIpRanges"
-        : (["keepDefaultRule", "keepCockpitRule"] as const).find((key) => ifKnown(args, key));
-    if (addressRule !== undefined)
+        : Object.keys(args.addresses).length > 0
+          ? "addresses"
+          : (["keepDefaultRule", "keepCockpitRule"] as const).find((key) => ifKnown(args, key));
+    if (hasSession && addressRule !== undefined)
         refuse(
             addressRule,
-            `${nameArgument(addressRule)} requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove ${nameArgument(addressRule)}.`,
+            `${nameArgument(addressRule)} requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove ${nameArgument(addressRule)}, or first deploy ${nameArgument("expiringKeys")} in place of ${nameArgument("trustedSession")}.`,
         );
+}
+
+function checkKeyPolicy(args: Values, refuse: Refuse): void {
+    const argument = isGiven(args, "trustedSession") ? "trustedSession" : "expiringKeys";
+    if (!isGiven(args, argument)) return;
+    const session = ifKnown(args, argument);
     const maximum = ifKnown(session, "maxAccessKeyExpiration");
     const audit = {
         maxAccessKeyExpiration: maximum,
         expire: ifKnown(session, "expire") ?? {},
         remove: ifKnown(session, "remove") ?? [],
     };
-    refuseAll(refuse, findChildFailures({ check: checkKeyAudit }, audit), "trustedSession");
+    refuseAll(refuse, findChildFailures({ check: checkKeyAudit }, audit), argument);
     for (const [name, key] of knownEntries(args.accessKeys)) {
         const lifetime = ifKnown(key, "lifetime") ?? "";
         if (!isGiven(key, "lifetime") && !isGiven(key, "expirationDate"))
             refuse(
                 `accessKeys["${name}"]`,
-                `The access key "${name}" would never expire, but in a trusted session every key must. Set its ${nameArgument("lifetime")} or ${nameArgument("expirationDate")}.`,
+                `The access key "${name}" would never expire, but with ${nameArgument(argument)} every key must. Set its ${nameArgument("lifetime")} or ${nameArgument("expirationDate")}.`,
             );
         if (
             maximum !== undefined &&
@@ -231,7 +284,7 @@ function checkTrustedSession(args: Values, refuse: Refuse): void {
         )
             refuse(
                 `accessKeys["${name}"].lifetime`,
-                `The access key "${name}" would last ${lifetime}, but every key must expire within the maximum of ${maximum}. Shorten ${nameArgument("lifetime")}, or lengthen ${nameArgument("trustedSession.maxAccessKeyExpiration")}.`,
+                `The access key "${name}" would last ${lifetime}, but every key must expire within the maximum of ${maximum}. Shorten ${nameArgument("lifetime")}, or lengthen ${nameArgument(`${argument}.maxAccessKeyExpiration`)}.`,
             );
     }
 }

@@ -1,13 +1,11 @@
-/**
- * Declares AccountMfa's access keys and its trusted session. A trusted session is an OUTSCALE account policy that
- * requires every key to expire, and every access rule to name a certificate authority.
- */
+/** Declares AccountMfa's access keys, and the account's policy for keys: expiry, the trusted session and the secure mode. */
 import type * as pulumi from "@pulumi/pulumi";
 import { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { ApiAccessPolicy } from "../../../provider/outscale/classes/api-access-policy";
 import { KeyAudit, type AccountRecord } from "../../../provider/outscale/classes/key-audit";
 import { createLabelAliases, type DeployedContext } from "../../shared/labels";
 import { withHints } from "./hints";
+import { wantsSession } from "./outputs/pending-session";
 import type { Plan } from "./plan";
 import type { Setup } from "./setup";
 import { nameInputs } from "../../../provider/engine/classes/dynamic";
@@ -19,13 +17,14 @@ export interface SessionBaseline {
     readonly relaxed: pulumi.Resource;
 }
 
-/** Records the account's keys and policy, and relaxes the policy if needed. Does nothing without `trustedSession`. */
+/** Records the account's keys and policy, and relaxes the policy if needed. Does nothing without a policy for keys. */
 export function prepareTrustedSession(
     { name, args }: Setup,
     { childOpts }: Plan,
 ): SessionBaseline | undefined {
-    if (args.trustedSession === undefined) return undefined;
-    const { maxAccessKeyExpiration } = args.trustedSession;
+    const keyPolicy = args.trustedSession ?? args.expiringKeys;
+    if (keyPolicy === undefined) return undefined;
+    const { maxAccessKeyExpiration } = keyPolicy;
     // `plan` names the component's ApiAccessPlan resource, which supplies the client certificates for API calls.
     const audit = new KeyAudit(`${name}-keys-found`, { maxAccessKeyExpiration, plan: name }, childOpts);
     const relaxed = new ApiAccessPolicy(
@@ -65,7 +64,7 @@ export function createAccessKeys(
 }
 
 /**
- * Sets the expiration dates in `expire`, deletes the keys in `remove`, and then turns on the trusted session. These
+ * Sets the expiration dates in `expire`, deletes the keys in `remove`, and then sets the policy. These
  * steps wait for the new keys, and for the last check that the access rules do not lock the operator out.
  */
 export function requireTrustedSession(
@@ -75,8 +74,11 @@ export function requireTrustedSession(
     keys: ReadonlyMap<string, AccessKey>,
     lockoutCheck: pulumi.Resource,
 ): ApiAccessPolicy | undefined {
-    if (args.trustedSession === undefined || baseline === undefined) return undefined;
-    const { maxAccessKeyExpiration, expire, remove } = args.trustedSession;
+    const { secureMode, allowLockout } = args;
+    const argument = args.trustedSession ? "trustedSession" : "expiringKeys";
+    const keyPolicy = args[argument];
+    if (keyPolicy === undefined || baseline === undefined) return undefined;
+    const { maxAccessKeyExpiration, expire, remove } = keyPolicy;
     // A destroy deletes the audit and the policy while the account still requires a client certificate. Both resources
     // therefore store a copy of the certificates that Pulumi presents.
     const certificates = withHints(certificateArgs, { component: name });
@@ -95,13 +97,16 @@ export function requireTrustedSession(
     const audit = new KeyAudit(`${name}-keys`, auditArgs, { ...childOpts, dependsOn });
     const policyArgs = {
         maxAccessKeyExpiration,
-        requireTrustedEnv: true,
+        // A session that stayed after the secure mode would waive the certificates for every key.
+        ...((wantsSession(args) || secureMode === false) && { requireTrustedEnv: wantsSession(args) }),
+        ...(secureMode !== undefined && { secureMode }),
+        ...(secureMode === true && allowLockout !== undefined && { allowLockout }),
         blocking: audit.blocking,
         blockingRules: audit.blockingRules,
         record: baseline.found,
         plan: name,
         ...certificates,
-        ...nameInputs({ blocking: "trustedSession", blockingRules: "trustedSession" }),
+        ...nameInputs({ blocking: argument, blockingRules: argument }),
     };
     return new ApiAccessPolicy(`${name}-policy`, policyArgs, {
         ...childOpts,

@@ -78,6 +78,7 @@ export function trackExposedAuthorities(
     { args, authorities: { accepted, issuer }, clients, parent }: Setup,
     savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): pulumi.Output<string[]> {
+    if (issuer === undefined) return pulumi.output([]);
     const isMade = isAuthorityManaged(args);
     const ids = accepted.map(({ label, certificatePem }) =>
         isMade ? label : certificatePem.apply(readKeyId),

@@ -13,7 +13,7 @@ const DEFAULT_INTERVAL_MS = 2 * DAY_MS;
 const API_NAME = "oapi";
 
 /** Returns the oldest calls first, as OUTSCALE's own tool osc-logs expects. */
-export const readApiLogs: Call<"ReadApiLogs"> = (state, request, { now, log }) => {
+export const readApiLogs: Call<"ReadApiLogs"> = (state, request, { now, log, assumptions }) => {
     const { Filters = {}, With = {}, NextPageToken, ResultsPerPage = 100 } = request;
     if (ResultsPerPage < 1 || ResultsPerPage > 1000) {
         throw parameterErrors.invalid("ResultsPerPage", "it must lie between 1 and 1000.");
@@ -21,6 +21,7 @@ export const readApiLogs: Call<"ReadApiLogs"> = (state, request, { now, log }) =
     const { after, before } = resolveInterval(Filters, now);
     const calls = log
         .list(now)
+        .filter(({ time }) => time <= now - assumptions.logDelayMs)
         .filter((call) => after <= call.time && call.time <= before && matchesFilters(call, Filters));
     const start = NextPageToken === undefined ? 0 : findPageStart(calls, NextPageToken);
     const next = calls[start + ResultsPerPage];
@@ -77,7 +78,7 @@ function toLogEntry(call: LoggedCall, accountId: string): Readonly<Record<string
         AccountId: accountId,
         QueryAccessKey: call.accessKey,
         QueryApiName: API_NAME,
-        QueryApiVersion: "1.42",
+        QueryApiVersion: "1.43",
         QueryCallName: call.name,
         QueryDate: new Date(call.time).toISOString(),
         QueryIpAddress: call.sourceAddress,

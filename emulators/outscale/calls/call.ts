@@ -1,5 +1,6 @@
 /** Defines an emulated OUTSCALE API call as a function from state and request to new state and response. */
 import type { ApiLog } from "../api-log";
+import type { Assumptions } from "../assumptions";
 import type { CallName, RequestOf } from "../requests";
 import type { AccountState } from "../state/state";
 
@@ -10,6 +11,7 @@ export interface CallContext {
     readonly userName: string | null;
     /** Whether DeleteCa fails while an access rule refers to the certificate authority (CA). */
     readonly refuseDeleteOfUsedCa: boolean;
+    readonly assumptions: Assumptions;
     readonly log: Pick<ApiLog, "list">;
 }
 

@@ -1,7 +1,7 @@
 /** Implements the OUTSCALE API calls that manage the access keys of the root user and of EIM (IAM) users. */
 import { formatDate, newAccessKey, newSecretKey, parseDate } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
-import type { AccessKeyRecord, AccountState } from "../state/state";
+import { isTrustedKey, type AccessKeyRecord, type AccountState } from "../state/state";
 import { matchesFilter, type Call } from "./call";
 import { validateKeyExpiry } from "./policy";
 import { findUser } from "./users";
@@ -13,6 +13,7 @@ function formatKey(key: AccessKeyRecord): Record<string, unknown> {
         CreationDate: formatDate(key.CreationDate),
         LastModificationDate: formatDate(key.LastModificationDate),
         State: key.State,
+        Trusted: isTrustedKey(key),
         ...(key.ExpirationDate === null ? {} : { ExpirationDate: formatDate(key.ExpirationDate) }),
         ...(key.Tag === null ? {} : { Tag: key.Tag }),
     };
@@ -56,9 +57,11 @@ export const createAccessKey: Call<"CreateAccessKey"> = (state, request, { now, 
         LastModificationDate: now,
         ExpirationDate,
     };
+    // The specification has `Trusted` for every key but a new one.
+    const { Trusted: _trusted, ...fields } = formatKey(key);
     return {
         state: { ...state, keys: [...state.keys, key] },
-        body: { AccessKey: { ...formatKey(key), SecretKey: key.SecretKey } },
+        body: { AccessKey: { ...fields, SecretKey: key.SecretKey } },
     };
 };
 

@@ -2,6 +2,7 @@
  * Implements the OUTSCALE calls for the API access policy, which limits access key lifetimes and can enable a "trusted
  * session" (`RequireTrustedEnv`), in which most calls need no client certificate.
  */
+import { needsCaInEveryRule } from "../assumptions";
 import { parameterErrors } from "../refusals";
 import type { ApiAccessPolicyRecord } from "../state/state";
 import type { Call } from "./call";
@@ -9,11 +10,12 @@ import type { Call } from "./call";
 const MAX_LIFETIME_SECONDS = 3_153_600_000;
 
 export const readApiAccessPolicy: Call<"ReadApiAccessPolicy"> = (state) => ({
-    body: { ApiAccessPolicy: state.policy },
+    body: { ApiAccessPolicy: { RequireTrustedEnvSecureMode: false, ...state.policy } },
 });
 
-export const updateApiAccessPolicy: Call<"UpdateApiAccessPolicy"> = (state, request, { now }) => {
+export const updateApiAccessPolicy: Call<"UpdateApiAccessPolicy"> = (state, request, context) => {
     const { MaxAccessKeyExpirationSeconds: maxSeconds, RequireTrustedEnv: isTrusted } = request;
+    const { now, assumptions } = context;
     if (maxSeconds < 0 || maxSeconds > MAX_LIFETIME_SECONDS) {
         throw parameterErrors.invalid(
             "MaxAccessKeyExpirationSeconds",
@@ -25,7 +27,9 @@ export const updateApiAccessPolicy: Call<"UpdateApiAccessPolicy"> = (state, requ
             "A trusted session needs MaxAccessKeyExpirationSeconds greater than 0.",
         );
     }
-    if (isTrusted && state.rules.some((rule) => rule.CaIds.length === 0)) {
+    if (request.RequireTrustedEnvSecureMode && !isTrusted)
+        throw parameterErrors.precondition("The secure mode needs RequireTrustedEnv.");
+    if (needsCaInEveryRule(request, assumptions) && state.rules.some((rule) => rule.CaIds.length === 0)) {
         throw parameterErrors.precondition("A trusted session needs every API access rule to name a CA.");
     }
     // Every existing key must expire within the new maximum. A maximum of 0 means no limit, so no key is checked.
@@ -40,8 +44,12 @@ export const updateApiAccessPolicy: Call<"UpdateApiAccessPolicy"> = (state, requ
             );
         }
     }
-    const policy = { MaxAccessKeyExpirationSeconds: maxSeconds, RequireTrustedEnv: isTrusted };
-    return { state: { ...state, policy }, body: { ApiAccessPolicy: policy } };
+    const policy = {
+        MaxAccessKeyExpirationSeconds: maxSeconds,
+        RequireTrustedEnv: isTrusted,
+        ...(request.RequireTrustedEnvSecureMode && { RequireTrustedEnvSecureMode: true }),
+    };
+    return { ...readApiAccessPolicy({ ...state, policy }, {}, context), state: { ...state, policy } };
 };
 
 /** Refuses an expiry (in milliseconds, or null for never) that is in the past or that the policy forbids. */

@@ -1,10 +1,11 @@
 /** Implements the OUTSCALE API calls that create, read, update and delete API access rules. */
 import { parseRange } from "../addresses";
+import { needsCaInEveryRule } from "../assumptions";
 import { newId } from "../formats";
 import { parameterErrors, resourceErrors } from "../refusals";
 import type { RequestOf } from "../requests";
 import type { AccountState, ApiAccessRuleRecord } from "../state/state";
-import { descriptionField, matchesFilter, type Call } from "./call";
+import { descriptionField, matchesFilter, type Call, type CallContext } from "./call";
 
 function formatRule({ Description, ...criteria }: ApiAccessRuleRecord): object {
     return { ...criteria, ...descriptionField(Description) };
@@ -13,7 +14,12 @@ function formatRule({ Description, ...criteria }: ApiAccessRuleRecord): object {
 type RuleFields = RequestOf<"CreateApiAccessRule">;
 
 /** Validates a request and builds the complete rule. Omitted fields become empty, even in an update. */
-function buildRule(id: string, fields: RuleFields, state: AccountState): ApiAccessRuleRecord {
+function buildRule(
+    id: string,
+    fields: RuleFields,
+    state: AccountState,
+    { assumptions }: CallContext,
+): ApiAccessRuleRecord {
     const { CaIds = [], Cns = [], IpRanges = [], Description = "" } = fields;
     // The API has no dedicated error codes for an unacceptable CA or IP range.
     if (Cns.length > 0 && CaIds.length === 0) throw parameterErrors.precondition("Cns need CaIds.");
@@ -31,7 +37,7 @@ function buildRule(id: string, fields: RuleFields, state: AccountState): ApiAcce
         );
     }
     // OUTSCALE documents this check only for enabling RequireTrustedEnv. The emulator also checks later rules.
-    if (state.policy.RequireTrustedEnv && CaIds.length === 0) {
+    if (needsCaInEveryRule(state.policy, assumptions) && CaIds.length === 0) {
         throw parameterErrors.precondition("In a trusted session, every API access rule must name a CA.");
     }
     return { ApiAccessRuleId: id, CaIds, Cns, IpRanges, Description };
@@ -43,8 +49,8 @@ function findRule(state: AccountState, id: string): ApiAccessRuleRecord {
     return match;
 }
 
-export const createApiAccessRule: Call<"CreateApiAccessRule"> = (state, request) => {
-    const rule = buildRule(newId("aar"), request, state);
+export const createApiAccessRule: Call<"CreateApiAccessRule"> = (state, request, context) => {
+    const rule = buildRule(newId("aar"), request, state, context);
     return { state: { ...state, rules: [...state.rules, rule] }, body: { ApiAccessRule: formatRule(rule) } };
 };
 
@@ -64,9 +70,9 @@ export const readApiAccessRules: Call<"ReadApiAccessRules"> = (state, { Filters 
 });
 
 /** Replaces the entire rule, even if that locks the caller out. */
-export const updateApiAccessRule: Call<"UpdateApiAccessRule"> = (state, request) => {
+export const updateApiAccessRule: Call<"UpdateApiAccessRule"> = (state, request, context) => {
     const existing = findRule(state, request.ApiAccessRuleId);
-    const rule = buildRule(existing.ApiAccessRuleId, request, state);
+    const rule = buildRule(existing.ApiAccessRuleId, request, state, context);
     const rules = state.rules.map((other) => (other === existing ? rule : other));
     return { state: { ...state, rules }, body: { ApiAccessRule: formatRule(rule) } };
 };

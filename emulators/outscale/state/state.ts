@@ -31,6 +31,8 @@ const keySchema = z.strictObject({
     CreationDate: z.number(),
     LastModificationDate: z.number(),
     ExpirationDate: z.number().nullable(),
+    /** Whether the key was made in Cockpit, after multi-factor sign-in. No call can make such a key. */
+    IsFromCockpit: z.boolean().optional(),
 });
 
 const userSchema = z.strictObject({
@@ -47,6 +49,7 @@ const userSchema = z.strictObject({
 const apiAccessPolicySchema = z.strictObject({
     MaxAccessKeyExpirationSeconds: z.number(),
     RequireTrustedEnv: z.boolean(),
+    RequireTrustedEnvSecureMode: z.boolean().optional(),
 });
 
 export const accountStateSchema = z.strictObject({
@@ -85,4 +88,8 @@ export interface AccountState {
     readonly keys: readonly AccessKeyRecord[];
     readonly users: readonly UserRecord[];
     readonly vms: readonly VmRecord[];
+}
+
+export function isTrustedKey({ IsFromCockpit = false, ExpirationDate }: AccessKeyRecord): boolean {
+    return IsFromCockpit && ExpirationDate !== null;
 }

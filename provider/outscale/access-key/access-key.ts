@@ -10,9 +10,9 @@ import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import {
+    findRevivals,
     refuseExcessiveExtension,
     refuseRevivalOnAdoption,
-    refuseUnpreviewedRevival,
     releaseKey,
     warnOfRevival,
 } from "./adoption";
@@ -39,6 +39,7 @@ import { isCreationUnfinished, type AccessKeyState } from "./state";
 import {
     findKeyFailure,
     hasKeyExpired,
+    isKeyValid,
     listUserKeys,
     listKeysIfUserExists,
     refuseIfRootKeysHidden,
@@ -52,6 +53,8 @@ import { AnswerLost, CACHED, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration, isSameInstant } from "../dates";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
+import { readPolicy } from "../policy/account-record";
+import { assertWithoutSecureMode } from "../policy/limits";
 import { nameArgument } from "../../shared/text/naming";
 
 export type { AccessKeyInputs, AccessKeyState };
@@ -68,7 +71,8 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         return { ...result, failures: findUnboundedKeyFailures(result.inputs, lastInputs) };
     },
 
-    diff(state, inputs, now) {
+    diff(stored, inputs, now) {
+        const { state, isEndHandled } = setEndAside(stored, inputs);
         const changed: string[] = findChangedProperties(
             state,
             inputs,
@@ -89,7 +93,10 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         else if (!isSameInstant(state.expirationDate, computeExpirationDate(planned, state.since)))
             changed.push("expirationDate");
         // `gone` means that a refresh found the current key deleted. The update then creates a new key.
-        if (state.gone === true && !changed.includes("accessKeyId")) changed.push("accessKeyId");
+        const isReplaced = state.gone === true || (isEndHandled && isReplaceable(stored, now));
+        if (isReplaced && !changed.includes("accessKeyId")) changed.push("accessKeyId");
+        // The update drops the mark of a key that is as declared again.
+        if (stored.isEnded && !isEndHandled && changed.length === 0) changed.push("state");
         if (state.previous !== undefined && canRemovePreviousKey(state.previous, now))
             changed.push("previous");
         if (hasConfirmationChanged(state, inputs)) changed.push("inUse");
@@ -122,7 +129,16 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         const since = now.toISOString();
         return {
             id,
-            state: { accessKeyId: id, since, state: "ACTIVE", tag: "", ...owner, clientCertificates: [] },
+            // It is `gone` until `read` has found it.
+            state: {
+                accessKeyId: id,
+                since,
+                state: "ACTIVE",
+                tag: "",
+                ...owner,
+                clientCertificates: [],
+                gone: true,
+            },
         };
     },
 
@@ -137,7 +153,11 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
             return previousExists ? { id, state: { ...state, gone: true } } : undefined;
         }
         const { previous, gone: _gone, tag: _tag, expirationDate: _date, ...rest } = state;
-        return { id, state: { ...rest, ...pickSettings(liveKey), ...(previousExists ? { previous } : {}) } };
+        const mark = state.gone !== true && wasEnded(liveKey, state) && { isEnded: true as const };
+        return {
+            id,
+            state: { ...rest, ...pickSettings(liveKey), ...mark, ...(previousExists ? { previous } : {}) },
+        };
     },
 
     async update(id, state, inputs, context) {
@@ -175,7 +195,7 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         // A key that seems deleted may be a key of the root user, which other users cannot see.
         if (liveKey === undefined) return refuseIfRootKeysHidden(api, userName);
         if (originalSettings === undefined) return removeKey(api, accessKeyId, userName, now);
-        const outcome = await releaseKey(api, liveKey, originalSettings, now);
+        const outcome = await releaseKey(api, liveKey, originalSettings, !wasEnded(liveKey, state), now);
         context.log?.(outcome);
     },
 };
@@ -201,8 +221,14 @@ async function advanceKey(
             throw new PartialFailure(id, { ...partialState, ...previousField }, error.reason);
         }
     };
-    if (liveKey === undefined) {
-        await refuseIfRootKeysHidden(api, inputs.userName);
+    const isDead =
+        liveKey !== undefined &&
+        inputs.state === "ACTIVE" &&
+        wasEnded(liveKey, state) &&
+        isReplaceable({ ...state, ...pickSettings(liveKey) }, now);
+    if (liveKey === undefined || isDead) {
+        if (isDead) await removeKey(api, state.accessKeyId, inputs.userName, now);
+        else await refuseIfRootKeysHidden(api, inputs.userName);
         // Only an adopted key has `found`, its original settings. An adopted key cannot be recreated.
         if (state.found !== undefined) throw adoptedKeyGoneError(state.accessKeyId);
         const survivingPrevious = findKey(keys, state.previous?.accessKeyId) && state.previous;
@@ -213,8 +239,6 @@ async function advanceKey(
         return rotateKey(retainedPrevious);
     }
     const nextState = await reconcileKey(api, liveKey, state, inputs, now);
-    const warning = warnOfRevival(state.accessKeyId, liveKey, nextState, now);
-    if (warning !== undefined) context.log?.(warning);
     const previousKey = state.previous;
     if (isCreationUnfinished(state) && inputs.state === "ACTIVE") {
         if (previousKey === undefined) return nextState;
@@ -237,6 +261,29 @@ async function advanceKey(
     }
     // `toPreviousKey` records the current key as the previous key, with an overlap period that starts now.
     return rotateKey(toPreviousKey(nextState, inputs.overlap, now));
+}
+
+/** Checks whether somebody else has deactivated the key, or has brought its end forward. It may have leaked. */
+function wasEnded(liveKey: OwnedKey, state: AccessKeyState): boolean {
+    return state.isEnded === true || findRevivals(liveKey, state).length > 0;
+}
+
+/** The holder of an adopted key would not receive a new one. */
+function isReplaceable(key: AccessKeyState, now: Date): boolean {
+    return key.found === undefined && !isKeyValid(key, now);
+}
+
+/** Returns an ended key's state with the declared settings, because an update does not restore them. */
+function setEndAside(
+    state: AccessKeyState,
+    { state: wanted, expirationDate, lifetime }: PlannedInputs<AccessKeyInputs>,
+) {
+    const expiry: PlannedInputs<KeyExpiry> = { expirationDate, lifetime };
+    if (!state.isEnded || wanted !== "ACTIVE" || !isKnown<KeyExpiry>(expiry))
+        return { state, isEndHandled: false };
+    const declared = { ...state, state: wanted, expirationDate: computeExpirationDate(expiry, state.since) };
+    const isEndHandled = findRevivals(state, declared).length > 0;
+    return { state: isEndHandled ? declared : state, isEndHandled };
 }
 
 function findKey(keys: readonly OwnedKey[], accessKeyId: string | undefined): OwnedKey | undefined {
@@ -266,8 +313,15 @@ async function reconcileKey(
         return { ...rest, ...optionalExpiration(liveKey.expirationDate) };
     }
     if (hasSameSettings(liveKey, nextState)) return nextState;
-    // To "revive" a key is to extend or reactivate it. An adopted key is only revived if the preview showed that.
-    if (originalSettings !== undefined) refuseUnpreviewedRevival(accessKeyId, liveKey, state, nextState);
+    const revivals = findRevivals(liveKey, nextState);
+    if (inputs.state === "ACTIVE" && revivals.length > 0 && wasEnded(liveKey, state)) {
+        const kept = { ...pickSettings(liveKey), tag: inputs.tag };
+        if (!hasSameSettings(liveKey, kept) && !hasKeyExpired(liveKey, now))
+            await updateKey(api, liveKey, kept, now);
+        return { ...nextState, ...kept, isEnded: true };
+    }
+    if (revivals.includes("state") && liveKey.isTrusted !== true)
+        assertWithoutSecureMode(`reactivate the access key ${accessKeyId}`, await readPolicy(api));
     await refuseExcessiveExtension(api, liveKey, nextState.expirationDate, now);
     await updateKey(api, liveKey, nextState, now);
     return nextState;
@@ -326,6 +380,8 @@ async function adoptKey(
     };
     // Refuse a revival that the default inputs could cause by accident: reactivating the key or removing its expiry.
     refuseRevivalOnAdoption(accessKeyId, liveKey, state, now);
+    if (inputs.state === "ACTIVE" && liveKey.isTrusted !== true)
+        assertWithoutSecureMode(`adopt the access key ${accessKeyId}`, await readPolicy(api));
     const adopted = { ...state, found: pickSettings(liveKey) };
     if (hasSameSettings(liveKey, state)) return adopted;
     await refuseExcessiveExtension(api, liveKey, state.expirationDate, now);

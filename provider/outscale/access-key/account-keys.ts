@@ -25,6 +25,8 @@ export interface OwnedKey {
     readonly expirationDate?: string | undefined;
     /** When the key was created, ISO 8601 in UTC. */
     readonly creationDate?: string | undefined;
+    /** Set if the key expires and was made in Cockpit, after multi-factor sign-in. No other works in the secure mode. */
+    readonly isTrusted?: boolean | undefined;
 }
 
 export type KeyState = "ACTIVE" | "INACTIVE";
@@ -47,6 +49,7 @@ function toOwnedKey(key: AccessKey, userName: KeyOwner): OwnedKey {
         ...(key.Tag === undefined || key.Tag === "" ? {} : { tag: key.Tag }),
         ...optionalExpiration(normalizeDate(key.ExpirationDate)),
         ...(creationDate === undefined ? {} : { creationDate }),
+        ...(key.Trusted === true && { isTrusted: true }),
     };
 }
 
@@ -245,6 +248,10 @@ export async function removeKey(
 /** Checks whether a key's expiration date has passed. Returns false for an unparsable date. */
 export function hasKeyExpired({ expirationDate }: Pick<OwnedKey, "expirationDate">, now: Date): boolean {
     return expirationDate !== undefined && Date.parse(expirationDate) <= now.getTime();
+}
+
+export function isKeyValid(key: KeySettings, now: Date): boolean {
+    return key.state === "ACTIVE" && !hasKeyExpired(key, now);
 }
 
 /** The provider's own key must stay valid this long, so that the user has time to configure another key. */

@@ -9,7 +9,7 @@ import { formatApiDate, optionalExpiration, parseApiDate } from "../dates";
 import type { Takeover } from "../takeover";
 import type { OutscaleApi } from "../api/client";
 import { readPolicy, readPolicyForPlan } from "../policy/account-record";
-import { assertWithinMaximum } from "../policy/limits";
+import { assertWithinMaximum, assertWithoutSecureMode } from "../policy/limits";
 import { isExpirationAllowed } from "../policy/trusted-session";
 import {
     hasKeyExpired,
@@ -82,32 +82,6 @@ export function refuseRevivalOnAdoption(
     });
 }
 
-/**
- * Throws `AmbiguousMatch` if an update would revive an adopted key in a way that the preview did not show. This happens
- * if the key was deactivated, or its lifetime was shortened, outside Pulumi since the last refresh.
- *
- * @param live the key's settings at OUTSCALE now
- * @param recorded the key's settings in the Pulumi state, on which the preview was based
- */
-export function refuseUnpreviewedRevival(
-    accessKeyId: string,
-    live: KeySettings,
-    recorded: KeySettings,
-    desired: KeySettings,
-): void {
-    const previewed = findRevivals(recorded, desired);
-    const [property] = findRevivals(live, desired).filter((revival) => !previewed.includes(revival));
-    if (property === undefined) return;
-    throw new PortcullisError({
-        code: "AmbiguousMatch",
-        property,
-        problem:
-            `Refused to change the adopted access key ${accessKeyId}: it was changed outside Pulumi, and this update would extend ` +
-            `or reactivate it. Now: ${describeSettings(live)}; declared: ${describeSettings(desired)}.`,
-        remedy: "Run `pulumi refresh`: the next preview then shows the difference. This change was not made.",
-    });
-}
-
 /** Throws if a later date would let the key outlive the maximum in the account's policy. */
 export async function refuseExcessiveExtension(
     api: OutscaleApi,
@@ -124,7 +98,7 @@ export async function refuseExcessiveExtension(
     );
 }
 
-/** Returns a warning if a key that no longer works would work again. Somebody may have ended it on purpose. */
+/** Returns a warning if the program makes a key work again that it has deactivated, or has let expire. */
 export function warnOfRevival(
     accessKeyId: string,
     before: KeySettings,
@@ -144,18 +118,21 @@ export const HOW_TO_CHANGE_DATE =
 /**
  * Deactivates an adopted key unless Pulumi uses it, restores the original settings that do not revive it, and says what
  * has become of it. A destroy is no exception: a provider cannot tell it from an update that removes the program's last resource.
+ * @param mayExtend whether its date is still the one that the program gave it
  */
 export async function releaseKey(
     api: OutscaleApi,
     live: OwnedKey,
     original: KeySettings,
+    mayExtend: boolean,
     now: Date,
 ): Promise<Message> {
     const { maxAccessKeyExpirationSeconds: maxSeconds } = await readPolicy(api);
-    const keepsDate =
-        findRevivals(live, original).includes("expirationDate") ||
-        !isExpirationAllowed(original.expirationDate, maxSeconds, now);
     const isOwn = live.accessKeyId === api.accessKeyId;
+    // Nothing would extend Pulumi's own key any more.
+    const keepsDate =
+        (findRevivals(live, original).includes("expirationDate") && !(isOwn && mayExtend)) ||
+        !isExpirationAllowed(original.expirationDate, maxSeconds, now);
     const restored: OwnedKey = {
         ...live,
         state: isOwn ? live.state : "INACTIVE",
@@ -165,7 +142,7 @@ export async function releaseKey(
     // An update must repeat the date, and the API rejects one that has passed.
     if (!hasKeyExpired(live, now)) await updateKey(api, live, restored, now);
     const outcome = describeLeftKey(api, restored, now);
-    return isOwn
+    return isOwn && restored.expirationDate !== undefined
         ? toWarnings([`${outcome} ${HOW_TO_CHANGE_DATE}`])
         : `${outcome} It is adopted, so it is not deleted.`;
 }
@@ -187,10 +164,14 @@ export const keyTakeover: Takeover<AccessKeyInputs> = {
         if (!isKnown<AccessKeyInputs>(inputs)) return undefined;
         const { adoptId, userName, state } = inputs;
         const expirationDate = computeExpirationDate(inputs, formatApiDate(now));
+        const policies = declared.listInputs("outscale:ApiAccessPolicy");
+        const secureMode = policies.some((policy) => Reflect.get(policy, "secureMode") === true);
+        // The update may relax the policy first. Creating the key checks it again.
+        const readLivePolicy = async () =>
+            policies.length > 0 ? undefined : read((api) => readPolicyForPlan(api, declared.isDeployment));
         if (adoptId === undefined) {
-            // The update may raise the limit first. Creating the key checks it again.
-            if (declared.list("outscale:ApiAccessPolicy").length > 0) return undefined;
-            const policy = await read((api) => readPolicyForPlan(api, declared.isDeployment));
+            const policy = await readLivePolicy();
+            assertWithoutSecureMode("create an access key", policy ?? { secureMode });
             if (policy) assertWithinMaximum("create an access key", expirationDate, policy, now);
             return undefined;
         }
@@ -199,6 +180,11 @@ export const keyTakeover: Takeover<AccessKeyInputs> = {
         if (live === undefined) return undefined;
         const planned = { state, ...optionalExpiration(expirationDate) };
         refuseRevivalOnAdoption(adoptId, live, planned, now);
+        if (state === "ACTIVE" && live.isTrusted !== true)
+            assertWithoutSecureMode(
+                `adopt the access key ${adoptId}`,
+                (await readLivePolicy()) ?? { secureMode },
+            );
         const changes = [
             ...(live.state === state ? [] : ["deactivates it"]),
             ...(getExpiryMs(planned) < getExpiryMs(live) ? ["shortens its life"] : []),

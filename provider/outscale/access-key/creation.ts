@@ -8,7 +8,7 @@ import { createKey, findKeyFailure, listUserKeys, removeKey, updateKey, type Own
 import { createOnce, type OutscaleApi } from "../api/client";
 import { formatApiDate, optionalExpiration } from "../dates";
 import { readPolicy } from "../policy/account-record";
-import { assertWithinMaximum } from "../policy/limits";
+import { assertWithinMaximum, assertWithoutSecureMode } from "../policy/limits";
 
 /**
  * Creates a key with a temporary ("pending") tag, and sets the final tag once a test call has succeeded. Other keys
@@ -31,7 +31,9 @@ export async function createVerifiedKey(
         const now = context.now();
         const since = formatApiDate(now);
         const expirationDate = computeExpirationDate(inputs, since);
-        assertWithinMaximum("create an access key", expirationDate, await readPolicy(api), now);
+        const policy = await readPolicy(api);
+        assertWithoutSecureMode("create an access key", policy);
+        assertWithinMaximum("create an access key", expirationDate, policy, now);
         const { AccessKeyId: accessKeyId, SecretKey: secretKey } = await createOnce({
             create: () => createKey(api, userName, { tag: pendingTag, expirationDate }),
             // After a lost response, the key's secret is unknown. Remove the key, so that another is created.

@@ -112,7 +112,9 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
             if (isSameInstant(date, appliedDate) || wouldExpireProviderKeySoon(api, key, date, now))
                 return [];
             if (!isExpirationAllowed(date, maxAccessKeyExpirationSeconds, now)) return [];
-            return findRevivals(key, { ...key, expirationDate: date }).length > 0 ? [] : [{ key, date }];
+            // Nothing would extend Pulumi's own key any more.
+            const isExtended = findRevivals(key, { ...key, expirationDate: date }).length > 0;
+            return isExtended && key.accessKeyId !== api.accessKeyId ? [] : [{ key, date }];
         });
         const toRestore = restorable.filter(
             ({ key, date }) => !isRestoredByOtherAudit(otherAudits, key.accessKeyId, date),
@@ -122,6 +124,7 @@ export const keyAudit: ResourceType<KeyAuditInputs, KeyAuditState, OutscaleApi> 
             .filter(
                 ({ accessKeyId: id }) => id in state.dates && !otherAudits.some(({ expire }) => id in expire),
             )
+            .filter((key) => !toRestore.some((each) => each.key === key && each.date === undefined))
             .map((key) => ({
                 ...key,
                 expirationDate: toRestore.find((each) => each.key === key)?.date ?? key.expirationDate,
@@ -257,6 +260,11 @@ export function planExpirationDates(
             if (appliedDate !== undefined && lastState.expire[id] === requested) return [];
             throw expiredKeyError(key);
         }
+        // Somebody else has brought its end forward, which stays so until its entry changes.
+        const isEnded =
+            appliedDate !== undefined &&
+            findRevivals(key, { ...key, expirationDate: appliedDate }).length > 0;
+        if (isEnded && lastState.expire[id] === requested) return [];
         // The provider's own key is also extended once it has less than 7 days left.
         const needsNoExtension =
             !isExtensionDue(lastState, id, now) &&

@@ -27,7 +27,12 @@ const keySchema = accessKeySchema
         rotateBefore: true,
         overlap: true,
     })
-    .extend({ accessKeyId: z.string(), since: z.string(), found: z.unknown().optional() });
+    .extend({
+        accessKeyId: z.string(),
+        since: z.string(),
+        found: z.unknown().optional(),
+        isEnded: z.boolean().optional(),
+    });
 const auditSchema = keyAuditSchema.pick({ expire: true, remove: true }).extend({
     dates: keyAuditSchema.shape.expire,
     found: z.object({ keys: z.array(ownedKeySchema) }),
@@ -57,6 +62,7 @@ export function describeKeyChange(
     const life = lifetime ? `for ${lifetime}` : expirationDate ? `until ${expirationDate}` : "without expiry";
     if (stored === undefined || stored.userName !== userName)
         return { loss: stored?.found === undefined ? loss : undefined, gain: `as ${user}, ${life}` };
+    if (stored.isEnded === true) return {};
     if (before === undefined) return { gain: `reactivated, as ${user}, ${life}` };
     const isRotated = after.rotateBefore !== undefined && before.found === undefined;
     const isLonger =

@@ -16,6 +16,8 @@ export interface AccessKeyState extends AccessKeyInputs {
     readonly missedHandover?: { readonly accessKeyId: string; readonly endedAt: string } | undefined;
     /** Set by a refresh if the current key was deleted but the previous key still exists. */
     readonly gone?: true | undefined;
+    /** Set if somebody else has deactivated the key, or has brought its end forward. No update undoes that. */
+    readonly isEnded?: true | undefined;
     /** The original settings of an adopted key. Deletion deactivates the key, and restores those that do not revive it. */
     readonly found?: KeySettings | undefined;
 }

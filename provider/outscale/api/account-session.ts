@@ -4,6 +4,7 @@ import { SerialQueue } from "../../shared/serial-queue";
 import type { OutscaleSettings } from "../settings/settings";
 import { ResponseCache } from "./response-cache";
 import { isAccessKeyRejected, type OutscaleError } from "./errors";
+import type { Ca } from "./objects";
 import type { TlsIdentity } from "./identity";
 
 export class AccountSession {
@@ -11,6 +12,7 @@ export class AccountSession {
     public readonly exclusiveQueue = new SerialQueue();
     // Ids of the objects that resources have created or adopted, so that no object is adopted twice.
     public readonly claimedIds = new Set<string>();
+    public readonly storedCas = new Map<string, Ca>();
     readonly #refusedIdentityKeys = new Set<string>();
 
     /** The error with which the API rejected the access key. Further calls would only get the caller blocked. */

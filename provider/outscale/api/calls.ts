@@ -19,16 +19,17 @@ type Strings = readonly string[];
 type EmptyObject = Readonly<Record<string, never>>;
 type RuleFields = { CaIds: Strings; Cns: Strings; IpRanges: Strings; Description: string };
 
-/** The requests, as in API specification 1.42.0. `DryRun` is omitted: a dry run proves nothing about access rules. */
+/** The requests, as in API specification 1.43.3. `DryRun` is omitted: a dry run proves nothing about access rules. */
 interface Requests {
     ReadAccounts: EmptyObject;
     /** Without both dates, the API returns 48 hours. A page has at most 1000 entries. `With` selects their fields. */
     ReadApiLogs: {
-        Filters: { QueryDateAfter: string; QueryDateBefore: string };
+        Filters: { QueryDateAfter: string; QueryDateBefore: string } | { RequestIds: Strings };
         With?: Readonly<Record<string, boolean>>;
         NextPageToken?: string;
         ResultsPerPage?: number;
     };
+    /** The four calls for CAs are deprecated, and will be removed. */
     CreateCa: { CaPem: string; Description?: string };
     ReadCas: { Filters?: { CaFingerprints?: Strings; CaIds?: Strings; Descriptions?: Strings } };
     UpdateCa: { CaId: string; Description?: string };
@@ -42,7 +43,11 @@ interface Requests {
     DeleteApiAccessRule: { ApiAccessRuleId: string };
     ReadApiAccessPolicy: EmptyObject;
     /** `MaxAccessKeyExpirationSeconds` ranges from 0 to 3,153,600,000. */
-    UpdateApiAccessPolicy: { MaxAccessKeyExpirationSeconds: number; RequireTrustedEnv: boolean };
+    UpdateApiAccessPolicy: {
+        MaxAccessKeyExpirationSeconds: number;
+        RequireTrustedEnv: boolean;
+        RequireTrustedEnvSecureMode: boolean;
+    };
     CreateAccessKey: { ExpirationDate?: string; Tag?: string; UserName?: string };
     ReadAccessKeys: { UserName?: string; Tag?: string };
     /** Always send `ExpirationDate` with `State`: without the date, the API makes the key never expire. */
@@ -70,7 +75,10 @@ const schemas = {
     UpdateCa: z.object({ Ca: caSchema }),
     DeleteCa: emptySchema,
     CreateApiAccessRule: z.object({ ApiAccessRule: apiAccessRuleSchema }),
-    ReadApiAccessRules: z.object({ ApiAccessRules: z.array(apiAccessRuleSchema) }),
+    ReadApiAccessRules: z.object({
+        ApiAccessRules: z.array(apiAccessRuleSchema),
+        ResponseContext: z.object({ RequestId: optionalString }).optional(),
+    }),
     UpdateApiAccessRule: z.object({ ApiAccessRule: apiAccessRuleSchema }),
     DeleteApiAccessRule: emptySchema,
     ReadApiAccessPolicy: z.object({ ApiAccessPolicy: apiAccessPolicySchema }),

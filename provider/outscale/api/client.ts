@@ -10,6 +10,7 @@ import { deliverCall, type DeliveryOptions } from "./delivery";
 import { EndpointUnreachable, isRefusedByRules } from "./errors";
 import { createHttpsTransport } from "./https-transport";
 import { createTlsIdentity, type ClientCertificate, type TlsIdentity } from "./identity";
+import type { Ca } from "./objects";
 import { DEFAULT_RETRY_POLICY, type RetryPolicy } from "./retry";
 import type { Transport } from "./transport";
 
@@ -53,8 +54,8 @@ export interface OutscaleApi {
      */
     withFallbackCertificate(certificate: ClientCertificate | undefined): OutscaleApi;
 
-    /** Returns a client that presents only this certificate, with no fallback. */
-    withOnlyCertificate(certificate: ClientCertificate): OutscaleApi;
+    /** Returns a client that presents only this certificate, or none, with no fallback. */
+    withOnlyCertificate(certificate: ClientCertificate | undefined): OutscaleApi;
 
     /** Returns a client that makes one short attempt per call. For previews, which can continue without a response. */
     withoutRetries(): OutscaleApi;
@@ -64,6 +65,9 @@ export interface OutscaleApi {
 
     /** Ids of the objects that resources in this process have created or adopted, so that none is adopted twice. */
     readonly claimedIds: Set<string>;
+
+    /** The CAs in the stack's state, by id. They stand in for the account's once the API no longer lists any. */
+    readonly storedCas: Map<string, Ca>;
 
     /** Whether this client has any client certificate to present. */
     readonly hasCertificate: boolean;
@@ -167,7 +171,7 @@ class ApiClient implements OutscaleApi {
         return this.#withIdentities([...this.#identities, fallback], true);
     }
 
-    public withOnlyCertificate(certificate: ClientCertificate): OutscaleApi {
+    public withOnlyCertificate(certificate: ClientCertificate | undefined): OutscaleApi {
         return this.#withIdentities([createTlsIdentity(certificate)], false);
     }
 
@@ -206,6 +210,10 @@ class ApiClient implements OutscaleApi {
 
     public get claimedIds(): Set<string> {
         return this.#session.claimedIds;
+    }
+
+    public get storedCas(): Map<string, Ca> {
+        return this.#session.storedCas;
     }
 
     public runExclusively<T>(work: () => Promise<T>): Promise<T> {

@@ -166,6 +166,11 @@ export function isAccessKeyRejected(error: unknown): error is OutscaleError {
     return kind === "unknownKey" || kind === "badSignature";
 }
 
+/** Checks whether OUTSCALE has removed the call, as it has announced for those of CAs. */
+export function isRemovedCall(error: unknown): error is OutscaleError {
+    return error instanceof OutscaleError && classifyRefusal(error) === "removedCall";
+}
+
 /** Checks whether the caller was authenticated and admitted, but has no permission for this call. */
 export function isPermissionDenied(error: unknown): error is OutscaleError {
     return error instanceof OutscaleError && classifyRefusal(error) === "permissionDenied";

@@ -32,6 +32,7 @@ export type ApiAccessRule = Readonly<z.output<typeof apiAccessRuleSchema>>;
 export const apiAccessPolicySchema = z.object({
     MaxAccessKeyExpirationSeconds: z.number(),
     RequireTrustedEnv: z.boolean(),
+    RequireTrustedEnvSecureMode: z.boolean().optional(),
 });
 export type ApiAccessPolicy = Readonly<z.output<typeof apiAccessPolicySchema>>;
 
@@ -43,11 +44,15 @@ export const accessKeySchema = z.object({
     ExpirationDate: optionalString,
     CreationDate: optionalString,
     Tag: optionalString,
+    /** Whether the key expires, and was made in Cockpit after multi-factor sign-in. */
+    Trusted: z.boolean().optional(),
 });
 export type AccessKey = Readonly<z.output<typeof accessKeySchema>>;
 
 /** An access key with its secret, which only CreateAccessKey returns. */
-export const accessKeySecretKeySchema = accessKeySchema.extend({ SecretKey: z.string() });
+export const accessKeySecretKeySchema = accessKeySchema
+    .omit({ Trusted: true })
+    .extend({ SecretKey: z.string() });
 export type AccessKeySecretKey = Readonly<z.output<typeof accessKeySecretKeySchema>>;
 
 /** A user of EIM, OUTSCALE's identity and access management. */

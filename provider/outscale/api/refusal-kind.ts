@@ -1,6 +1,7 @@
 /** Classifies the authentication and authorization errors of the OUTSCALE API. */
 
 export interface RefusalFields {
+    readonly call?: string;
     /** The HTTP status. */
     readonly status: number;
     readonly apiCode: string | undefined;
@@ -15,13 +16,26 @@ export type RefusalKind =
     /** The access key is valid, but its EIM (OUTSCALE's IAM) user has no permission for this call. */
     | "permissionDenied"
     /** No API access rule admits the caller. */
-    | "noMatchingRule";
+    | "noMatchingRule"
+    /** The API no longer has this call for CAs. */
+    | "removedCall";
 
 /**
  * Returns undefined for any other error. The codes are from the OUTSCALE user guide, except for two that were observed
  * in 2026: 4120 with HTTP 400, and 4 with HTTP 403.
  */
-export function classifyRefusal({ status, apiCode, details }: RefusalFields): RefusalKind | undefined {
+export function classifyRefusal({
+    call = "",
+    status,
+    apiCode,
+    details,
+}: RefusalFields): RefusalKind | undefined {
+    // OUTSCALE does not say how it will answer. 5011 is its code for a call that it does not know.
+    if (
+        /^(Create|Read|Update|Delete)Cas?$/.test(call) &&
+        ([404, 405, 410, 501].includes(status) || apiCode === "5011")
+    )
+        return "removedCall";
     if (status === 400) {
         // Code 4120 with details is about a request parameter, not about the access key.
         return apiCode === "4120" && (details ?? "") === "" ? "unknownKey" : undefined;

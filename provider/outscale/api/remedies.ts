@@ -16,6 +16,8 @@ export interface RefusalContext extends RefusalFields {
     readonly proxy?: ProxyName | undefined;
 }
 
+export const WITHOUT_CA_CALLS = `OUTSCALE has removed its calls for CAs, so no CA can be added, renewed or checked any more. Guard the account without certificates: see ${locatePage("docs/operate/outscale.md#leave-certificates")}.`;
+
 const LOCKOUT_ADVICE =
     "If a deployment was interrupted, run `pulumi up` first. If everyone is locked out, run it from a backup address " +
     `(${quoteArgument("backupIpRanges")}); without one, only OUTSCALE Support can restore access.`;
@@ -38,7 +40,9 @@ export function chooseRemedy(refusal: RefusalContext): string {
         case "badSignature":
             return explainBadSignature(refusal);
         case "permissionDenied":
-            return "Allow this call for the EIM user that owns the access key, or use an access key of the root user.";
+            return "Allow this call for the EIM user that owns the access key, or use an access key of the root user. The secure mode restricts some calls for every key: then do this in Cockpit, or turn the mode off there.";
+        case "removedCall":
+            return WITHOUT_CA_CALLS;
         case undefined:
             return chooseRemedyByCode(refusal);
     }
@@ -103,7 +107,7 @@ function explainBadSignature({ clockAheadMs }: RefusalContext): string {
     }
     return (
         "Check that the access key and secret key belong together and to the configured region, that the key is " +
-        "active and has not expired, and that this machine's clock is right. Do not just try again: 4 failures in " +
+        "active, has not expired and, in the secure mode, was made in Cockpit, and that this machine's clock is right. Do not just try again: 4 failures in " +
         "a row block the caller."
     );
 }

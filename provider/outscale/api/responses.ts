@@ -4,7 +4,7 @@ import type { ProxyName } from "../../shared/https/proxy";
 import { tryParseJson } from "../../shared/json";
 import { redactSecrets } from "../../shared/text/redaction";
 import { responseSchemas, type CallName, type Calls } from "./calls";
-import { OutscaleError, UnusableAnswer, type OutscaleErrorFields } from "./errors";
+import { isRemovedCall, OutscaleError, UnusableAnswer, type OutscaleErrorFields } from "./errors";
 import { summariseCertificate, type ClientCertificate } from "./identity";
 import { classifyRefusal } from "./refusal-kind";
 import { chooseRemedy } from "./remedies";
@@ -36,7 +36,7 @@ export function parseResponse<Name extends CallName>(
     const error = parseError(call, response, request);
     if (response.status === 429 || response.status === 503)
         return { error, mayHaveExecuted: false, isRetryable: true, waitMs: parseRetryAfterMs(response) };
-    const isServerError = response.status >= 500;
+    const isServerError = response.status >= 500 && !isRemovedCall(error);
     return { error, mayHaveExecuted: isServerError, isRetryable: isServerError };
 }
 
@@ -98,6 +98,7 @@ function parseError(call: CallName, response: TransportResponse, request: Reques
         requestId: hide(requestId),
         afterLostAnswer: request.afterLostAnswer,
         remedy: chooseRemedy({
+            call,
             status,
             apiCode,
             details,

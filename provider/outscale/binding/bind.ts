@@ -47,10 +47,11 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             await runIfOnline(context, async (onlineContext) => {
                 if (state.plan !== undefined && listPlanCertificates(onlineContext).length === 0)
                     await loadStackCertificates(onlineContext);
-                const api = getResourceApi(onlineContext, ...plannedInputs, state);
                 // The evidence is the ids in the state that identify the account. `false` is `isExistingResource`.
                 const evidence = extractAccountEvidence(state);
-                await verifyAccount(api, evidence, false, onlineContext).catch((error: unknown) => {
+                const verify = (each: ApiContext) =>
+                    verifyAccount(getResourceApi(each, ...plannedInputs, state), evidence, false, each);
+                await retryIfRefused(onlineContext, state, verify).catch((error: unknown) => {
                     // Only a deployment ignores a service failure here, because its later API calls verify again.
                     if (!onlineContext.declared.isDeployment || !isServiceFailure(error)) throw error;
                 });
@@ -66,7 +67,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             }
             if (findDrift === undefined) return NOTHING_CHANGED;
             const checkDrift = (driftContext: ApiContext) =>
-                readInAccount(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
+                callInAccount(driftContext, state, (bound) => findDrift(id, state, inputs, bound));
             return context.declared.isDeployment
                 ? checkDrift(context)
                 : ((await runIfOnline(context, checkDrift)) ?? NOTHING_CHANGED);
@@ -96,7 +97,7 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
             if (isImported) await assertNotHeld(() => id, context);
             const live = isImported
                 ? await innerType.read(id, state, withAccountCheck(await withStackCertificates(context)))
-                : await readInAccount(context, state, (bound) => innerType.read(id, state, bound));
+                : await callInAccount(context, state, (bound) => innerType.read(id, state, bound));
             return (
                 live && {
                     id: live.id,
@@ -106,9 +107,9 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
         },
 
         async update(id, state, inputs, context) {
-            const nextState = await innerType
-                .update(id, state, inputs, withAccountCheck(context, state))
-                .catch(rethrowWithAccountId(state, context));
+            const nextState = await callInAccount(context, state, (bound) =>
+                innerType.update(id, state, inputs, bound),
+            ).catch(rethrowWithAccountId(state, context));
             return withAccountId(nextState, state, context);
         },
 
@@ -123,22 +124,31 @@ export function bindToAccount<Inputs extends CertificateInputs, State extends In
     };
 }
 
-/**
- * An object that was imported, or is older than the rules, may name no certificate. The stack's then read it. A write gets
- * no such retry: in a run that skips the plan, nothing would keep it from removing their own way in.
- */
-async function readInAccount<Result>(
+type Work<Result> = (context: ApiContext) => Promise<Result>;
+
+function callInAccount<Result>(
     context: ApiContext,
     state: CertificateInputs,
-    work: (context: ApiContext) => Promise<Result>,
+    work: Work<Result>,
+): Promise<Result> {
+    return retryIfRefused(context, state, (each) => work(withAccountCheck(each, state)));
+}
+
+/** An object that was imported, or is older than the rules, may name no certificate. The stack's then stand in. */
+async function retryIfRefused<Result>(
+    context: ApiContext,
+    state: CertificateInputs,
+    work: Work<Result>,
 ): Promise<Result> {
     try {
-        return await work(withAccountCheck(context, state));
+        return await work(context);
     } catch (error) {
-        if (state.plan !== undefined || !isRefusedByRules(error)) throw error;
+        const isRefused =
+            isRefusedByRules(error) || (isServiceFailure(error) && isRefusedByRules(error.cause));
+        if (state.plan !== undefined || !isRefused) throw error;
         const admitted = await withStackCertificates(context);
         if (listPlanCertificates(context).length === 0) throw error;
-        return work(withAccountCheck(admitted, state));
+        return work(admitted);
     }
 }
 
@@ -185,6 +195,7 @@ function withVerification(
         withoutRetries: () => withVerification(api.withoutRetries(), verify, verifier),
         runExclusively: (work) => api.runExclusively(work),
         claimedIds: api.claimedIds,
+        storedCas: api.storedCas,
         hasCertificate: api.hasCertificate,
         configuredCertificate: api.configuredCertificate,
         accessKeyId: api.accessKeyId,

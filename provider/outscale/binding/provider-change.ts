@@ -28,7 +28,7 @@ interface SharedRun {
     readonly claimedIds: readonly string[];
     readonly clientCertificates: ClientCertificate[];
     readonly retiredRules: readonly (readonly [string, readonly RecordedRule[]])[];
-    readonly preventsSelfLockout: boolean;
+    readonly isWithoutCertificates: boolean;
     readonly confirmedLockouts: readonly string[];
     readonly secrets: readonly string[];
 }
@@ -43,7 +43,7 @@ export function shareRun(context: ApiContext, state: object = {}): Promise<void>
 
 function describeRun(context: ApiContext): SharedRun {
     const { declared } = context;
-    const { accountId, declaredEvidence, retiredRules, preventsSelfLockout, confirmedLockouts } =
+    const { accountId, declaredEvidence, retiredRules, isWithoutCertificates, confirmedLockouts } =
         getRunState(context);
     return {
         accountId,
@@ -52,7 +52,7 @@ function describeRun(context: ApiContext): SharedRun {
         claimedIds: [...(connectIfPossible(context)?.claimedIds ?? [])],
         clientCertificates: listPlanCertificates(context),
         retiredRules: [...retiredRules],
-        preventsSelfLockout,
+        isWithoutCertificates,
         confirmedLockouts,
         secrets: [...declared.secrets],
     };
@@ -108,7 +108,7 @@ function joinRuns(runs: readonly SharedRun[], state: DeletedState, context: ApiC
         evidence: [...own.evidence, ...siblings.flatMap(({ evidence }) => evidence)],
         stackCertificates: [...own.stackCertificates, ...runs.flatMap((run) => run.clientCertificates)],
         retiredRules: new Map([own, ...runs].flatMap(({ retiredRules }) => [...retiredRules])),
-        preventsSelfLockout: [own, ...runs].some(({ preventsSelfLockout }) => preventsSelfLockout),
+        isWithoutCertificates: [own, ...runs].some(({ isWithoutCertificates }) => isWithoutCertificates),
         confirmedLockouts: [own, ...runs].flatMap(({ confirmedLockouts }) => confirmedLockouts),
     });
     return { ...context, declared };

@@ -14,7 +14,7 @@ import { getRunState } from "../run-state";
 import { extractAccountEvidence, isConclusive, type Evidence } from "./evidence";
 import { readStackRecords } from "./stack-records";
 import { nameSetting } from "../../shared/text/naming";
-import { readCas, readRules } from "../rule/rule-calls";
+import { readCasIfOffered, readRules } from "../rule/rule-calls";
 
 /** The environment variable that moves the stack to another account. Its value is that account's id. */
 export const ADOPT_VARIABLE = "PORTCULLIS_ADOPT_ACCOUNT";
@@ -140,7 +140,8 @@ async function matchesLiveAccount(
         const rules = await ignorePermissionDenied(readRules(api, CACHED));
         const liveIds = rules?.flatMap((rule) => [rule.ApiAccessRuleId, ...rule.CaIds]);
         if (liveIds?.some((id) => ids.has(id)) === true) return true;
-        const cas = (await ignorePermissionDenied(readCas(api, CACHED))) ?? [];
+        const hasCas = fingerprints.size > 0 || [...ids].some((id) => id.startsWith("ca-"));
+        const cas = (hasCas ? await ignorePermissionDenied(readCasIfOffered(api, CACHED)) : undefined) ?? [];
         if (cas.some((ca) => ids.has(ca.CaId) || fingerprints.has(ca.CaFingerprint))) return true;
     }
     const keys = evidence.flatMap((entry) => entry.keys);

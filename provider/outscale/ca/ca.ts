@@ -2,20 +2,23 @@
 import { z } from "zod";
 import { findChangedProperties } from "../../engine/changes";
 import { parseValidItems } from "../../engine/declarations";
-import { PortcullisError } from "../../shared/errors";
+import { toWarnings } from "../../shared/access/result";
+import { isRemovedCall } from "../api/errors";
+import { WITHOUT_CA_CALLS } from "../api/remedies";
+import { ignoreIf, PortcullisError } from "../../shared/errors";
 import { readFileTextAsync } from "../../shared/input/file-text";
 import { expandHome } from "../../shared/files/location";
 import { checkInputs } from "../../engine/inputs";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { NOTHING_CHANGED, PartialFailure, type CreateResult, type ResourceType } from "../../engine/resource";
 import { adviseOnFile, errorCode } from "../../shared/error-code";
-import { narrowAccess, withoutAuthority, type ApiRule } from "../lockout/account-access";
+import { narrowAccess, withoutAuthority, type ApiContext, type ApiRule } from "../lockout/account-access";
 import type { Ca } from "../api/calls";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { getProtectedForDeletion } from "../lockout/protected-identities";
 import { getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
-import { CACHED, createOnce, isRefusedByRules, type OutscaleApi } from "../api/client";
-import { readCa, readCas, readCasByFingerprint, readRules, removeCa } from "../rule/rule-calls";
+import { CACHED, createOnce, isRefusedByRules, type CallOptions, type OutscaleApi } from "../api/client";
+import { readCas, readCasByFingerprint, readCasIfOffered, readRules, removeCa } from "../rule/rule-calls";
 import { deleteRuleSafely } from "../rule/safe-changes";
 import { findStrayBackupRules, isSiblingDescription } from "./siblings";
 import { pemSchema, protectionOrPlanFields, NO_PROTECTION } from "../schemas";
@@ -60,9 +63,9 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
     },
 
     /** Requests a replacement if someone has deleted the authority, and an update if its description differs. */
-    async drift(id, state, inputs, context) {
+    async drift(_id, state, inputs, context) {
         const api = getResourceApi(context, inputs, state);
-        const live = await readCa(api, id, CACHED);
+        const live = await readStoredCa(api, state, context, CACHED);
         if (live === undefined) return { changed: ["caId"], replaces: ["caId"] };
         return live.Description === inputs.description
             ? NOTHING_CHANGED
@@ -91,7 +94,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
 
     async read(id, state, context) {
         const api = await getApiForRefresh(context, state);
-        const live = await readCa(api, id, CACHED);
+        const live = await readStoredCa(api, state, context, CACHED);
         if (live === undefined) return undefined;
         if (state.fingerprint === NOT_READ && fingerprintSha1(state.caPem) !== live.CaFingerprint) {
             throw importError(`The certificate given with the id is not that of the CA ${id}.`);
@@ -105,7 +108,7 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         const adoptionState = foundDescription === undefined ? {} : { foundDescription };
         const nextState = { ...inputs, caId: id, fingerprint, ...adoptionState };
         // Pulumi retries a partly failed creation as an update, so verify the fingerprint again.
-        const live = await readCa(api, id);
+        const live = await readStoredCa(api, state, context);
         if (live !== undefined && live.CaFingerprint !== state.fingerprint)
             throw new PartialFailure(id, nextState, fingerprintMismatchError(live, state.fingerprint));
         if ((live?.Description ?? state.description) !== inputs.description)
@@ -148,6 +151,28 @@ export const ca: ResourceType<CaInputs, CaState, OutscaleApi> = {
         });
     },
 };
+
+/** Once OUTSCALE has removed the call, says so, and takes the CA to be as the state has it. */
+async function readStoredCa(
+    api: OutscaleApi,
+    state: CaState,
+    context: ApiContext,
+    options?: CallOptions,
+): Promise<Ca | undefined> {
+    const stored = { CaId: state.caId, CaFingerprint: state.fingerprint, Description: state.description };
+    api.storedCas.set(state.caId, stored);
+    const cas = await readCasIfOffered(api, options);
+    if (cas !== undefined) return cas.find(({ CaId }) => CaId === state.caId);
+    if (state.fingerprint === NOT_READ)
+        throw importError(`The CA ${state.caId} cannot be imported.`, WITHOUT_CA_CALLS);
+    warnOfRemovedCalls(context);
+    return stored;
+}
+
+export function warnOfRemovedCalls({ declared, log }: ApiContext): void {
+    if (!declared.warnings.has(WITHOUT_CA_CALLS)) log?.(toWarnings([WITHOUT_CA_CALLS]));
+    declared.warnings.add(WITHOUT_CA_CALLS);
+}
 
 export const caTakeover: Takeover<CaInputs> = {
     async findId(inputs, api) {
@@ -221,7 +246,7 @@ function uploadCa(api: OutscaleApi, inputs: CaInputs, existingCas: readonly Ca[]
 }
 
 async function updateDescription(api: OutscaleApi, id: string, description: string): Promise<void> {
-    await api.call("UpdateCa", { CaId: id, Description: description });
+    await api.call("UpdateCa", { CaId: id, Description: description }).catch(ignoreIf(isRemovedCall));
 }
 
 function stillNamedError(id: string, rules: readonly ApiRule[]): PortcullisError {

@@ -35,13 +35,16 @@ export function findStrayBackupRules(
     );
 }
 
-/** Returns whether a description is that of a rule or a CA in the same component and stack as this CA. */
+/** Returns whether a description is that of a rule or a CA in the same component and stack as this CA, or address rule. */
 export function isSiblingDescription(ca: DescribedCa, description: string): boolean {
-    const end = ca.plan === undefined ? -1 : ca.description.indexOf(` ${ca.plan}-ca-`);
+    const end =
+        ca.plan === undefined
+            ? -1
+            : Math.max(...["ca", "address"].map((kind) => ca.description.indexOf(` ${ca.plan}-${kind}-`)));
     const prefix = `${ca.description.slice(0, end)} ${ca.plan ?? ""}-`;
     return (
         end > 0 &&
         description.startsWith(prefix) &&
-        /^(ca-|rule-|backup-rule$)/.test(description.slice(prefix.length))
+        /^(ca-|rule-|address-|backup-rule$)/.test(description.slice(prefix.length))
     );
 }

@@ -48,8 +48,8 @@ export interface ApiAccessRuleArgs extends GuardedArgs {
 
 /**
  * An access rule of an OUTSCALE account. Requires `caIds`, `ipRanges` or both. A call matches the rule if it matches
- * one entry of every criterion, and any matching rule admits the call. A change or deletion that would lock out an
- * identity in `protect` is refused (`Lockout`), and so is the deletion of the account's last rule.
+ * one entry of every criterion, and any matching rule admits the call. A change or deletion that would lock out Pulumi
+ * itself or an identity in `protect` is refused (`Lockout`), and so is the deletion of the account's last rule.
  */
 export class ApiAccessRule extends DynamicResource {
     /** Empty if no certificate is required. */

@@ -19,12 +19,16 @@ export interface AccountAccess {
     readonly getAuthority: (id: string) => Authority;
 }
 
-/** Reads the rules and CAs. The API returns only a CA's fingerprint, so `knownPems` supplies the certificates. */
+/** Reads the rules and CAs. The API returns only a CA's fingerprint, which is of no use without `knownPems`. */
 export async function readAccess(
     api: OutscaleApi,
     knownPems: readonly string[],
     options?: CallOptions,
 ): Promise<AccountAccess> {
+    if (knownPems.length === 0) {
+        const rules = await readRules(api, options);
+        return { rules: rules.map((rule) => toAccessRule(rule)), getAuthority: (id) => ({ id }) };
+    }
     const [rules, cas] = await Promise.all([readRules(api, options), readCas(api, options)]);
     return toAccountAccess(rules, cas, knownPems);
 }

@@ -35,7 +35,8 @@ export function getProbeCertificate(
     context: ApiContext,
     { probe, plan }: { readonly probe?: ClientCertificate | undefined; readonly plan?: string | undefined },
 ): ClientCertificate | undefined {
-    return probe ?? (plan === undefined ? undefined : listPlanCertificates(context)[0]);
+    const hasNone = plan === undefined || getRunState(context).isWithoutCertificates;
+    return probe ?? (hasNone ? undefined : listPlanCertificates(context)[0]);
 }
 
 /**

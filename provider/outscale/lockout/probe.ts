@@ -4,6 +4,8 @@ import type { OutscaleApi } from "../api/client";
 import { isRefusedByRules } from "../api/errors";
 
 const ATTEMPTS = 5;
+/** The wait before a call that tests whether a change refuses it. OUTSCALE takes a moment to enforce a change. */
+export const ENFORCEMENT_DELAY_MS = 10_000;
 
 /**
  * Returns undefined if the call is admitted, or the last error if the rules refuse it. Other errors are thrown. Tries

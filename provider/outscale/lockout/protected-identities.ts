@@ -118,6 +118,6 @@ export function planExcludedError(): PortcullisError {
         code: "InvalidInput",
         property: "plan",
         problem: "This run excludes the plan (ApiAccessPlan) that says who must keep access.",
-        remedy: "Run `pulumi up` without `--target`. Do the same before you repeat an interrupted `destroy`. This change was not made.",
+        remedy: "Run `pulumi up` without `--target`. If you have removed the plan or its AccountMfa, or a `destroy` was interrupted, do that with the earlier program first. This change was not made.",
     });
 }

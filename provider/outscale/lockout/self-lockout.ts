@@ -1,27 +1,35 @@
 /**
  * Keeps a change to an API access rule from locking out Pulumi, which does not know its own source address. A risky
  * change gets a trial: it is applied, tested with a call, and undone if the call is refused. During the trial, a
- * temporary rule admits a "rescue" certificate, so that undoing always works (docs/adr/0023).
+ * temporary rule admits a "rescue" certificate, so that undoing always works. Without certificates nothing could undo
+ * it, so the account's log tells the address (docs/adr/0023).
  */
 import { createAuthorityCertificate } from "../../pki/x509/certificates";
 import { issueClientCertificate } from "../../pki/issue";
 import { generatePrivateKey } from "../../pki/x509/keys";
-import { PortcullisError } from "../../shared/errors";
-import { coversAllRanges } from "../../shared/ranges";
+import { ignoreIf, PortcullisError } from "../../shared/errors";
+import { ANY_IPV4, coversAllRanges, parseRange } from "../../shared/ranges";
 import { decideAccess, type AccessRule } from "./access-decision";
 import { readAccess, type AccountAccess, type ApiRule, type ApiContext } from "./account-access";
 import { CACHED, isRefusedByRules, type ClientCertificate, type OutscaleApi } from "../api/client";
+import { isPermissionDenied, isRemovedCall } from "../api/errors";
+import { findOwnAddress } from "./own-address";
 import { listPlanCertificates } from "./fallback-certificates";
-import { probeAccess } from "./probe";
+import { ENFORCEMENT_DELAY_MS, probeAccess } from "./probe";
 import { listDeclaredAuthorities } from "./protected-identities";
-import { createRule, overwriteRule, readCas, readRules, removeCa, removeRule } from "../rule/rule-calls";
-import { toCriteria, type DescribedCriteria } from "../rule/rule-criteria";
+import {
+    createRule,
+    overwriteRule,
+    readCasIfOffered,
+    readRules,
+    removeCa,
+    removeRule,
+} from "../rule/rule-calls";
+import { findNarrowedCriteria, toCriteria, type DescribedCriteria } from "../rule/rule-criteria";
 import { getRunState } from "../run-state";
 import { nameArgument, nameSetting } from "../../shared/text/naming";
 
 const TRIAL_DESCRIPTION = "Portcullis: temporary, while a change is tried";
-/** The wait between a rule change and the test call. OUTSCALE takes a moment to enforce a change. */
-const ENFORCEMENT_DELAY_MS = 10_000;
 
 export interface RuleChange {
     readonly id: string;
@@ -32,21 +40,89 @@ export interface RuleChange {
     readonly execute: (api: OutscaleApi) => Promise<void>;
 }
 
+/** The changed rule as it is, and the rules after the change. */
+interface Effect {
+    readonly rule: AccessRule;
+    readonly after: readonly AccessRule[];
+}
+
 /**
- * Executes the change, after a trial if it might lock out Pulumi.
- * @throws PortcullisError `Lockout` if the trial fails; the rule is then restored
+ * Executes the change, unless it locks out Pulumi.
+ * @throws PortcullisError `Lockout`, with the rule as it was
  */
 export async function guardSelfLockout(change: RuleChange, context: ApiContext): Promise<void> {
     const { client } = context;
-    if (!getRunState(context).preventsSelfLockout) return change.execute(client);
     const access = await readAccess(client, listDeclaredAuthorities(context), CACHED);
-    const stackCertificates = listPlanCertificates(context);
-    // The plan lists a configured certificate only if its rules admit it. Any other one always needs a trial.
-    const usesConfiguredCertificate = stackCertificates.length === 0 && client.hasCertificate;
-    const changedRules = access.rules.filter(({ id }) => id === change.id);
-    const isSafe = keepsEveryAddress(changedRules, change.simulate(access), stackCertificates, context.now());
-    if (isSafe && !usesConfiguredCertificate) return change.execute(client);
-    return changeAfterTrial(change, stackCertificates[0], context);
+    const [rule, after] = [access.rules.find(({ id }) => id === change.id), change.simulate(access)];
+    if (rule === undefined || keepsEveryCaller({ rule, after })) return change.execute(client);
+    const certificates = listPlanCertificates(context);
+    const needsCertificate = rule.authorities.length > 0;
+    if (getRunState(context).isWithoutCertificates || !client.hasCertificate) {
+        if (!needsCertificate) await assertAddressAdmitted({ rule, after }, undefined, context);
+        else if (client.hasCertificate) await assertAdmittedByKey(rule, context);
+    } else if (
+        !needsCertificate &&
+        (await readCasIfOffered(client, CACHED).catch(ignoreDenial)) === undefined
+    ) {
+        // Without its calls for CAs, nothing shows that OUTSCALE still accepts a certificate.
+        await assertAddressAdmitted({ rule, after }, undefined, context);
+    } else if (certificates.length === 0 || !keepsEveryAddress([rule], after, certificates, context.now())) {
+        // The plan lists a configured certificate only if its rules admit it. Any other one always needs a trial.
+        if (await changeAfterTrial(change, certificates[0], context)) return;
+        await assertAddressAdmitted(
+            { rule, after },
+            certificates[0] ?? client.configuredCertificate,
+            context,
+        );
+    }
+    return change.execute(client);
+}
+
+function ignoreDenial(error: unknown): readonly never[] {
+    if (!isPermissionDenied(error)) throw error;
+    return [];
+}
+
+/** Checks that whoever the rule admits is still admitted, whatever certificate they have. */
+function keepsEveryCaller({ rule, after }: Effect): boolean {
+    const read = (each: AccessRule) => ({ ...each, caIds: each.authorities.map(({ id }) => id) });
+    const open = after.flatMap(({ authorities, ipRanges }) => (authorities.length === 0 ? ipRanges : []));
+    const ranges = rule.ipRanges.length === 0 ? [ANY_IPV4] : rule.ipRanges;
+    return (
+        coversAllRanges(open.map(parseRange), ranges.map(parseRange)) ||
+        after.some(
+            (other) =>
+                other.authorities.length > 0 && findNarrowedCriteria(read(rule), read(other)).length === 0,
+        )
+    );
+}
+
+async function assertAddressAdmitted(
+    { rule, after }: Effect,
+    certificate: ClientCertificate | undefined,
+    context: ApiContext,
+): Promise<void> {
+    const sourceIp = await findOwnAddress(context);
+    const identity = { name: "Pulumi", sourceIp, certificatePem: certificate?.certificatePem };
+    const isAffected =
+        rule.ipRanges.length === 0 || coversAllRanges(rule.ipRanges.map(parseRange), [parseRange(sourceIp)]);
+    if (isAffected && decideAccess(after, identity, context.now()).verdict !== "admitted")
+        throw addressError(rule, `no rule admits its address, ${sourceIp}`);
+}
+
+/** So far, Pulumi may only get in with a certificate that the program has dropped. */
+async function assertAdmittedByKey(rule: AccessRule, context: ApiContext): Promise<void> {
+    const refusal = await probeAccess(context.client.withOnlyCertificate(undefined), context);
+    if (refusal !== undefined)
+        throw addressError(rule, "no rule admits its calls from here without a certificate");
+}
+
+function addressError({ id, description = "" }: AccessRule, reason: string): PortcullisError {
+    return new PortcullisError({
+        code: "Lockout",
+        problem: `This change would lock out Pulumi itself: once the access rule ${id} "${description}" is changed or deleted, ${reason}. This change was not made.`,
+        remedy: `First add a rule for this machine's address, in AccountMfa to ${nameArgument("addresses")}. Or deploy from an address that the new rules admit. To take a rule out of the stack and keep it, deploy it with ${nameArgument("retainOnDelete")}.`,
+    });
 }
 
 /**
@@ -76,24 +152,28 @@ export function isTrialObject({ Description }: Pick<ApiRule, "Description">): bo
 }
 
 /** Deletes the temporary rules and authorities of trials, including those that a killed run left behind. */
-export async function removeTrialObjects(api: OutscaleApi): Promise<void> {
+export async function removeTrialObjects(api: OutscaleApi, mayHaveCas = true): Promise<void> {
     for (const rule of (await readRules(api, CACHED)).filter(isTrialObject))
         await removeRule(api, rule.ApiAccessRuleId);
-    for (const { CaId } of (await readCas(api, CACHED)).filter(isTrialObject)) await removeCa(api, CaId);
+    const cas = mayHaveCas ? await readCasIfOffered(api, CACHED) : undefined;
+    for (const { CaId } of (cas ?? []).filter(isTrialObject)) await removeCa(api, CaId);
 }
 
+/** Returns false, with nothing changed, if no CA can be created for the trial. */
 async function changeAfterTrial(
     { id, criteria, execute }: RuleChange,
     certificate: ClientCertificate | undefined,
     context: ApiContext,
-): Promise<void> {
+): Promise<boolean> {
     const { client } = context;
     const rules = await readRules(client);
     const rule = rules.find(({ ApiAccessRuleId }) => ApiAccessRuleId === id);
-    if (rule === undefined) return execute(client);
+    if (rule === undefined) return false;
     const rescue = await createRescueCertificate(context.now());
     const request = { CaPem: rescue.authorityPem, Description: TRIAL_DESCRIPTION };
-    const { Ca } = await client.call("CreateCa", request);
+    const isImpossible = (error: unknown): boolean => isRemovedCall(error) || isPermissionDenied(error);
+    const { Ca } = (await client.call("CreateCa", request).catch(ignoreIf(isImpossible))) ?? {};
+    if (Ca === undefined) return false;
     const rescueOnlyCriteria = { caIds: [Ca.CaId], cns: [], ipRanges: [], description: TRIAL_DESCRIPTION };
     await createRule(client, rescueOnlyCriteria, rules);
     const rescueApi = client.withFallbackCertificate(rescue);
@@ -116,6 +196,7 @@ async function changeAfterTrial(
     }
     await execute(client);
     await removeTrialObjects(client);
+    return true;
 }
 
 async function createRescueCertificate(now: Date): Promise<ClientCertificate & { authorityPem: string }> {

@@ -72,6 +72,11 @@ interface Baseline {
     readonly others: readonly OtherRule[];
 }
 
+/** Checks whether the component has a CA before or after the run. No call for CAs is made otherwise. */
+export function usesCas(plan: Pick<PlanSnapshot, "hints" | "savedOutputs"> | undefined): boolean {
+    return plan?.hints.isWithoutCertificates !== true || (plan.savedOutputs?.caIds.length ?? 0) > 0;
+}
+
 /** @param managedIds the ids of the rules that the component manages, or is about to delete */
 export function describeAccessChange(
     snapshot: PlanSnapshot,
@@ -204,7 +209,7 @@ function getOfflineBaseline({ hints, savedOutputs, deletedDefaultRules }: PlanSn
 }
 
 function getLiveBaseline(
-    { hints, deletedDefaultRules, now }: PlanSnapshot,
+    { hints, deletedDefaultRules, savedOutputs, now }: PlanSnapshot,
     live: LiveAccount,
     ruleIds: ReadonlySet<string>,
     pems: readonly string[],
@@ -238,9 +243,12 @@ function getLiveBaseline(
         .filter((pem) => readValidityPeriod(pem).notAfter <= now)
         .map((pem) => fingerprintSha1(pem));
     const validCas = live.cas.filter(({ CaFingerprint }) => !expired.includes(CaFingerprint));
+    // Only rules that admit by address are shown by name.
+    const names = new Map(Object.entries(savedOutputs?.ruleIds ?? {}).map(([name, id]) => [id, name]));
+    const findName = ({ ApiAccessRuleId, Description }: ApiRule): string =>
+        names.get(ApiAccessRuleId) ?? /-address-(.+)$/.exec(Description)?.[1] ?? "backup";
     return {
-        // Only rules that admit by IP address are shown by name, and "backup" is the component's only such rule.
-        managed: managedRules.map((rule) => convertRule(rule, "backup", live.cas)),
+        managed: managedRules.map((rule) => convertRule(rule, findName(rule), live.cas)),
         defaults: {
             before: defaults.flatMap(({ before }) => before),
             after: defaults.flatMap(({ after }) => after),

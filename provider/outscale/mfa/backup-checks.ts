@@ -1,4 +1,4 @@
-/** Checks a change of `backupIpRanges`: they are the way back, and admit an access key without a certificate. */
+/** Checks a change of `backupIpRanges`, the way back, and of `addresses`. Both admit an access key without a certificate. */
 import { z } from "zod";
 import type { CheckFailure } from "../../engine/resource";
 import { formatField } from "../../shared/access/table";
@@ -12,58 +12,83 @@ import { nameArgument } from "../../shared/text/naming";
 /** No owner of addresses has a shorter prefix. */
 const WIDEST_PREFIX = { 4: 8, 6: 16 };
 
-/** Returns undefined if the program has none. */
-export function readBackupRanges({ inputs, hints }: DeclaredPlan): unknown {
-    const rule = asArray(inputs.rules)[hints.rules.findIndex(({ authority }) => authority === undefined)];
-    return z.object({ ipRanges: z.unknown() }).safeParse(rule).data?.ipRanges;
+interface AddressRule {
+    readonly name: string;
+    readonly argument: string;
+    readonly ranges: unknown;
 }
 
-export function checkBackupRanges(plan: DeclaredPlan): readonly CheckFailure[] {
+export function listAddressRules({ inputs, hints }: DeclaredPlan): readonly AddressRule[] {
+    return hints.rules.flatMap(({ name, authority }, index) => {
+        const ranges = z.object({ ipRanges: z.unknown() }).safeParse(asArray(inputs.rules)[index])
+            .data?.ipRanges;
+        const argument = name === "backup" ? "backupIpRanges" : `addresses["${name}"]`;
+        return authority === undefined ? { name, argument, ranges } : [];
+    });
+}
+
+export function checkAddresses(plan: DeclaredPlan): readonly CheckFailure[] {
     const { hints, savedOutputs } = plan;
-    const last = savedOutputs?.lastDeployment.rules.find(
-        ({ ruleId }) => ruleId === savedOutputs.ruleIds.backup,
-    );
-    const deployed = savedOutputs?.ruleIds.backup === undefined ? undefined : (last?.ipRanges ?? []);
-    const planned = readBackupRanges(plan);
-    const refuse = (problem: string, items: readonly string[], fix: string): readonly CheckFailure[] => {
-        const { isConfirmed, token } = confirmRemoval(nameArgument("backupIpRanges"), items, plan);
-        const lines = [
-            problem,
-            ...formatField("To fix it:", [fix]),
-            ...formatField("If you mean it:", [formatLockoutOverride(token)]),
-        ];
-        return isConfirmed ? [] : [{ property: "backupIpRanges", reason: lines.join("\n") }];
-    };
+    const rules = listAddressRules(plan);
     // A trusted session admits no rule without a certificate.
-    if (planned === undefined && deployed !== undefined && hints.hasSession !== true)
+    const needsBackup = hints.hasSession !== true && hints.isWithoutCertificates !== true;
+    if (rules.length === 0 && savedOutputs?.ruleIds.backup !== undefined && needsBackup)
         return refuse(
+            plan,
+            "backupIpRanges",
             `This change would remove ${nameArgument("backupIpRanges")}. If certificates then fail, only OUTSCALE Support can let you in.`,
             ["all"],
             `put ${nameArgument("backupIpRanges")} back`,
         );
-    const texts = asArray(planned)
+    return rules.flatMap((rule) => checkRanges(rule, plan));
+}
+
+function checkRanges({ argument, ranges }: AddressRule, plan: DeclaredPlan): readonly CheckFailure[] {
+    const texts = asArray(ranges)
         .filter((text) => typeof text === "string")
         .filter(isRange);
-    const known = (deployed ?? []).filter(isRange).map(parseRange);
+    const known = (plan.savedOutputs?.lastDeployment.rules ?? [])
+        .flatMap(({ authorityPems, isKept, ipRanges }) =>
+            authorityPems.length > 0 || isKept === true ? [] : ipRanges,
+        )
+        .map(parseRange);
     // The ranges may be secret, and the short digest in a confirmation could be reversed by trying them.
     const prefixes = texts
         .map(parseRange)
         .filter((range) => getPrefixLength(range) < WIDEST_PREFIX[range.family] && !coversRange(known, range))
         .map((range) => `/${getPrefixLength(range)}`);
-    const misspelt = texts.flatMap(findHostBits);
+    const misspelt = texts.flatMap((text) => findHostBits(text, argument));
     if (prefixes.length === 0 || misspelt.length > 0) return misspelt;
     return refuse(
-        `This change would let an access key alone in from other people's addresses: ${nameArgument("backupIpRanges")} has a ${prefixes.join(" and a ")}.`,
+        plan,
+        argument,
+        `This change would let an access key alone in from other people's addresses: ${nameArgument(argument)} has a ${prefixes.join(" and a ")}.`,
         prefixes,
         "list only addresses of your own",
     );
 }
 
+function refuse(
+    plan: DeclaredPlan,
+    property: string,
+    problem: string,
+    items: readonly string[],
+    fix: string,
+): readonly CheckFailure[] {
+    const { isConfirmed, token } = confirmRemoval(nameArgument(property), items, plan);
+    const lines = [
+        problem,
+        ...formatField("To fix it:", [fix]),
+        ...formatField("If you mean it:", [formatLockoutOverride(token)]),
+    ];
+    return isConfirmed ? [] : [{ property, reason: lines.join("\n") }];
+}
+
 /** A range such as 192.0.2.7/24 looks like one address, and covers its neighbours. */
-function findHostBits(text: string): readonly CheckFailure[] {
+function findHostBits(text: string, property: string): readonly CheckFailure[] {
     const [address = ""] = text.split("/");
     const range = parseRange(text);
     if (parseRange(address).first === range.first) return [];
-    const reason = `${text} looks like one address, but admits all of ${formatCidr(range)}. In ${nameArgument("backupIpRanges")}, write ${address}, or the range with its first address.`;
-    return [{ property: "backupIpRanges", reason }];
+    const reason = `${text} looks like one address, but admits all of ${formatCidr(range)}. In ${nameArgument(property)}, write ${address}, or the range with its first address.`;
+    return [{ property, reason }];
 }

@@ -27,9 +27,9 @@ import { describeRule, type ProtectedIdentity } from "../lockout/protection";
 import { toApiRule, matchesCriteria, type RecordedRule } from "../rule/recorded-rule";
 import { dropConfirmedLockouts } from "../run-state";
 import { restoreRules } from "../rule/retired-api-access-rule";
-import { describeAccessChange } from "./access-change";
+import { describeAccessChange, usesCas } from "./access-change";
 import { getComponentRun, listRuleIds, type ComponentRun } from "./component-run";
-import { findLeftovers } from "./leftovers";
+import { findLeftovers, reopenUnfinished } from "./leftovers";
 import { readHints, type Hints } from "./hints";
 import { describeHandovers } from "../certificates/handover";
 import { classifyRules } from "../plan/declared-rule";
@@ -79,6 +79,11 @@ export const accountMfaProof: ResourceType<ProofInputs, ProofState, OutscaleApi>
         const state = await apiAccessProof.update(id, { ...before, protect }, inputs, context);
         const previous = { protect, restores: before.restores?.flat() ?? [] };
         return finishDeployment(state, previous, getComponentRun(inputs.component, context), context);
+    },
+
+    async delete(id, state, context) {
+        if (state.restores === undefined) await reopenUnfinished(state.plan, context);
+        await apiAccessProof.delete(id, state, context);
     },
 };
 
@@ -204,7 +209,7 @@ async function finishDeployment(
         for (const id of component.leftoverCaIds)
             if (!apiContext.client.claimedIds.has(id)) await removeCa(apiContext.client, id);
         // Delete the temporary rules and authorities that were created to test a change for lock-outs.
-        await removeTrialObjects(apiContext.client);
+        await removeTrialObjects(apiContext.client, usesCas(component.planSnapshot));
     }
     const { rules: liveRules } = await readAccess(apiContext.client, [], CACHED);
     // For a rule that this run excludes, store the live criteria instead of the declared ones.

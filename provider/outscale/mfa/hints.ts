@@ -12,6 +12,8 @@ import { searchCriteriaSchema } from "../rule/recorded-rule";
 export const plannedKeySchema = accessKeySchema.extend({ since: z.string().optional() });
 const { expire } = keyAuditSchema.shape;
 const sessionSchema = keyAuditSchema.extend({
+    /** The argument that has the policy. */
+    argument: z.string().default("trustedSession"),
     keys: z.array(plannedKeySchema),
     lastAudit: z.object({ expire, dates: expire }),
     /** The rules that the proofs have listed, also in a deployment that failed. */
@@ -23,6 +25,8 @@ export type SessionHints = z.output<typeof sessionSchema>;
 const planHintsSchema = z.object({
     /** Whether the component creates the certificate authority itself. False if the user supplies the authority. */
     isMade: z.boolean(),
+    /** Set if the program has no `clients`, and so no CA. */
+    isWithoutCertificates: z.boolean().optional(),
     /** The component's `onlyClients` argument: whether rules admit only the common names of declared clients. */
     onlyClients: z.boolean().optional(),
     /** Whether the program sets `protect`. By default, removing a client is how it leaves that list. */
@@ -54,11 +58,14 @@ const planHintsSchema = z.object({
     /** The component's `inUse` argument. In a preview, it may be unknown. */
     inUse: z.unknown().optional(),
     allowLockout: z.string().optional().catch(undefined),
-    /** Whether the program has `trustedSession`. */
+    /** Whether the update leaves the secure mode on, or turns it off. Absent if it leaves the mode alone. */
+    secureMode: z.boolean().optional(),
+    hadSecureMode: z.boolean().optional(),
+    /** Whether the program has `trustedSession` or `secureMode`. */
     hasSession: z.boolean().optional(),
     /** Whether the component's own trusted session is deployed. */
     hadSession: z.boolean().optional(),
-    /** The trusted session that this update turns on, unless a part of it is unknown. */
+    /** The policy for keys that this update may turn on, unless a part of it is unknown. */
     session: sessionSchema.optional().catch(undefined),
 });
 export type PlanHints = z.output<typeof planHintsSchema>;

@@ -135,7 +135,8 @@ export function reviewEarlierCertificates(facts: PlanFacts): {
 /** Finds the protected identities whose certificates of the last finished deployment the planned rules refuse. */
 function findPreviousLockouts(facts: PlanFacts): RefusedChange | undefined {
     const { renewed: planned, savedOutputs, live, hints, stored, now } = facts;
-    if (savedOutputs === undefined) return undefined;
+    // Without `clients`, the addresses take their place, and Pulumi's own is checked before a rule goes.
+    if (savedOutputs === undefined || hints.isWithoutCertificates === true) return undefined;
     const remaining = listRemainingRules(planned, hints);
     const ruleStillExists = (id: string | undefined): boolean =>
         live?.rules.some((rule) => rule.ApiAccessRuleId === id) ?? true;

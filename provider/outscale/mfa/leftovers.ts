@@ -3,6 +3,13 @@ import { z } from "zod";
 import { parseValidItems } from "../../engine/declarations";
 import { exportPendingCreates, exportStack } from "../../engine/state/stack-export";
 import { toEngineTypes } from "../../engine/engine-names";
+import { filterByToken } from "../../engine/state/stored-resources";
+import { loadStackCertificates, readStack } from "../binding/stack-records";
+import { getApiForDeletion } from "../lockout/deletion";
+import { PLAN_TOKEN, PROOF_TOKEN } from "../plan/plan-inputs";
+import { recordedRuleSchema } from "../rule/recorded-rule";
+import { restoreRules } from "../rule/retired-api-access-rule";
+import { NO_PROTECTION } from "../schemas";
 import { isSiblingDescription } from "../ca/siblings";
 import type { ApiContext, ApiRule } from "../lockout/account-access";
 import { filterUndeclaredRules } from "../rule/api-access-rule-record";
@@ -29,9 +36,12 @@ export async function findLeftovers(component: string, context: ApiContext): Pro
     const run = getComponentRun(component, context);
     const { live, hints } = run.planSnapshot ?? {};
     if (live === undefined || hints === undefined) return NONE;
-    const declaredCas = parseValidItems(caSchema, context.declared.listInputs("outscale:Ca"));
+    const siblings = parseValidItems(
+        caSchema,
+        ["outscale:Ca", RULE_TOKEN].flatMap((token) => context.declared.listInputs(token)),
+    );
     const isOwn = ({ Description }: { readonly Description: string }): boolean =>
-        declaredCas.some((ca) => ca.plan === component && isSiblingDescription(ca, Description));
+        siblings.some((ca) => ca.plan === component && isSiblingDescription(ca, Description));
     const ownCaIds = live.cas.filter(isOwn).map(({ CaId }) => CaId);
     const listed = new Set([...listRuleIds(run), ...hints.knownRules]);
     const rules = filterUndeclaredRules(live.rules, context.declared)
@@ -60,4 +70,20 @@ export async function findLeftovers(component: string, context: ApiContext): Pro
             .filter((id) => !heldIds.has(id)),
         caIds: unusedCaIds.filter((id) => !heldIds.has(id)),
     };
+}
+
+/**
+ * Restores the default rules when a component is removed whose first update did not finish. That may have deleted one
+ * without storing it, and has left no final proof. Call it for the first proof, which is deleted before the rules.
+ */
+export async function reopenUnfinished(plan: string | undefined, context: ApiContext): Promise<void> {
+    const { declared } = context;
+    const hasFinalProof = declared.listDeleted(PROOF_TOKEN).some((proof) => "restores" in proof);
+    if (plan === undefined || hasFinalProof || declared.list(PLAN_TOKEN).length > 0) return;
+    const records = filterByToken(await readStack(context), "outscale:ApiAccessRuleRecord")
+        .filter(({ outputs }) => outputs.plan === plan)
+        .map(({ outputs }) => outputs.found);
+    await loadStackCertificates(context);
+    const client = getApiForDeletion(context, NO_PROTECTION);
+    await restoreRules(parseValidItems(recordedRuleSchema, records), { ...context, client });
 }

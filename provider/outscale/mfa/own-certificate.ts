@@ -14,6 +14,7 @@ import { decideAccess, type AccessRule } from "../lockout/access-decision";
 import { toAccessRule, type ApiContext, type ApiRule } from "../lockout/account-access";
 import { parsePlannedRule } from "../lockout/planned-access";
 import { asArray, type CheckedPlan } from "../plan/api-access-plan";
+import { getRunState } from "../run-state";
 import { pemSchema } from "../schemas";
 import { EVERYBODY } from "../../shared/access/table";
 import { ignoreIf } from "../../shared/errors";
@@ -130,12 +131,13 @@ const onlyFormerKeysSchema = z.object({
     formerCertificates: z.array(z.unknown()).min(1),
 });
 
-/** Checks whether the plan's state has only keys of former operators, and Pulumi gets in with its own certificate. */
+/** Checks whether the plan's state has only keys of former operators, and Pulumi gets in without them. */
 export async function canForgetFormerKeys(state: object, context: ApiContext): Promise<boolean> {
     if (!onlyFormerKeysSchema.safeParse(state).success) return false;
     const rules = await runIfOnline(context, async ({ client }) => {
         const own = client.configuredCertificate;
-        return own && readRules(client.withOnlyCertificate(own)).catch(ignoreIf(isRefusedByRules));
+        if (own === undefined && !getRunState(context).isWithoutCertificates) return undefined;
+        return readRules(client.withOnlyCertificate(own)).catch(ignoreIf(isRefusedByRules));
     });
     return rules !== undefined;
 }

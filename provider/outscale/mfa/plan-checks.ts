@@ -5,7 +5,7 @@ import type { ApiContext } from "../lockout/account-access";
 import { findDocumentationFailures } from "../lockout/documentation-addresses";
 import { asArray, validatePlan } from "../plan/api-access-plan";
 import { matchesCriteria } from "../rule/recorded-rule";
-import { checkBackupRanges, readBackupRanges } from "./backup-checks";
+import { checkAddresses, listAddressRules } from "./backup-checks";
 import { checkRemovedHolders, checkUnlistedHolders, reviewEarlierCertificates } from "./holder-checks";
 import { listAuthorityPems, type DeclaredPlan, type PlanFacts } from "./plan-facts";
 
@@ -18,8 +18,9 @@ const CHECKS: readonly ((facts: PlanFacts) => Failures)[] = [
     checkRemovedHolders,
     ({ ownAccess: { failure } }) => (failure === undefined ? [] : [failure]),
     (facts) => reviewEarlierCertificates(facts).failures,
-    checkBackupRanges,
+    checkAddresses,
     checkTrustedSession,
+    ({ modeReview }) => modeReview.failures,
 ];
 
 export function runChecks(facts: PlanFacts): Failures {
@@ -35,7 +36,9 @@ export function checkProgram(plan: DeclaredPlan, context: ApiContext): Failures 
     if (context.declared.isDeployment && hints.isMade && lacksAuthority)
         return [{ property: "authority", reason }];
     return [
-        ...findDocumentationFailures("backupIpRanges", readBackupRanges(plan), context),
+        ...listAddressRules(plan).flatMap(({ argument, ranges }) =>
+            findDocumentationFailures(argument, ranges, context),
+        ),
         ...checkUnlistedHolders(plan),
         ...failures,
     ];
@@ -56,8 +59,11 @@ function checkKeptRules({ checked, hints, live, oldInputs, now, protectedByDefau
     return isSame ? [] : validatePlan({ ...checked, rules }, now, protectedByDefault).failures;
 }
 
-function checkTrustedSession({ sessionObstacles }: PlanFacts): Failures {
-    const headline = "Refused to require a trusted session. The policy was not changed. Nobody lost access.";
+function checkTrustedSession({ sessionObstacles, hints }: PlanFacts): Failures {
+    const property = hints.session?.argument ?? "";
+    const action =
+        property === "trustedSession" ? "require a trusted session" : "make every access key expire";
+    const headline = `Refused to ${action}. The policy was not changed. Nobody lost access.`;
     const reason = [headline, ...sessionObstacles].join("\n  ");
-    return sessionObstacles.length === 0 ? [] : [{ property: "trustedSession", reason }];
+    return sessionObstacles.length === 0 ? [] : [{ property, reason }];
 }

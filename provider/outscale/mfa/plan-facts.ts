@@ -16,7 +16,7 @@ import { readPolicyForPlan } from "../policy/account-record";
 import { findUndeclaredSession } from "../policy/undeclared-session";
 import { getRunState, listRunCertificates } from "../run-state";
 import { holderSchema, type Holder } from "../plan/access-summary";
-import type { LiveAccount, PlanSnapshot } from "./access-change";
+import { usesCas, type LiveAccount, type PlanSnapshot } from "./access-change";
 import { listRuleIds, type ComponentRun } from "./component-run";
 import type { Hints, PlanHints } from "./hints";
 import { findGenerationPem, type SavedOutputs } from "./saved-outputs";
@@ -27,7 +27,11 @@ import { explainExpiredAuthority } from "../certificates/expired-authority";
 import { findUnconfirmedLosses, findUnlistedNames } from "../certificates/handover";
 import { filterChildren, toCertificateRules, updateCertificateList } from "../certificates/update-list";
 import { addStackCertificates } from "../binding/stack-records";
-import { readCas, readRules } from "../rule/rule-calls";
+import { fingerprintSha1 } from "../../pki/x509/pem";
+import { warnOfRemovedCalls } from "../ca/ca";
+import type { ModeReview } from "../policy/secure-mode";
+import { reviewPlannedMode } from "./planned-mode";
+import { listNamedCas, readCas, readCasIfOffered, readRules } from "../rule/rule-calls";
 import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
 
 /** What the program declares, compared with the plan's last inputs. */
@@ -51,6 +55,7 @@ export interface DeclaredPlan {
 export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
     readonly ownAccess: OwnAccess;
     readonly sessionObstacles: readonly string[];
+    readonly modeReview: ModeReview;
     readonly undeclaredSession: readonly CheckFailure[];
 }
 
@@ -72,7 +77,9 @@ export function parseDeclaredPlan(
     const removedHolders = findRemovedHolders(inputs, stored, savedOutputs);
     const protectedByDefault = plan.setsProtect
         ? undefined
-        : parseIdentities(inputs.protect).map(({ name }) => name);
+        : parseIdentities(inputs.protect).flatMap(({ name, sourceIp }) =>
+              sourceIp === undefined ? name : [],
+          );
     const { inputs: checked, failures } = validatePlan(inputs, now, protectedByDefault);
     const changes = { clients, deployed, removedHolders, protectedByDefault, savedOutputs };
     return { component, hints: plan, inputs, oldInputs, stored, checked, failures, ...changes };
@@ -105,18 +112,35 @@ export async function gatherFacts(
     // The session of an ApiAccessPolicy beside the component outlasts the update too.
     const hasSession =
         hints.hasSession === true || (live?.policy?.requireTrustedEnv === true && !hints.hadSession);
-    const notes = [formatOperatorNote(checked, now) ?? [], hasSession ? SESSION_FOOTNOTE : []].flat();
+    const { isWithoutCertificates = false, secureMode = live?.policy?.secureMode } = hints;
+    const notes = [
+        formatOperatorNote(checked, now) ?? [],
+        hasSession && !isWithoutCertificates ? SESSION_FOOTNOTE : [],
+        secureMode === true ? "In the secure mode, only trusted access keys work." : [],
+    ].flat();
+    const isTurningOn = hints.secureMode !== true || live?.policy?.secureMode !== true;
+    const online = live && { ...context, client: live.api };
     return {
         ...plan,
         renewed,
         ownAccess: own ? checkOwnAccess(own, renewed, hasDeclaredRules ? undefined : otherRules, now) : {},
         sessionObstacles:
-            hints.session && live && otherRules
-                ? await findSessionObstacles(hints.session, otherRules, { ...context, client: live.api })
+            hints.session && isTurningOn && online && otherRules
+                ? // Only the trusted session is known to need a CA in every rule.
+                  await findSessionObstacles(
+                      hints.session,
+                      hints.hasSession && !secureMode ? otherRules : undefined,
+                      online,
+                  )
                 : [],
-        undeclaredSession: hints.hasSession
-            ? []
-            : await findUndeclaredSession(live?.policy, context, `${plan.component}-policy`),
+        modeReview: await reviewPlannedMode(plan, live, online),
+        // Without certificates, a trusted session has nothing to waive.
+        undeclaredSession:
+            hints.hasSession ||
+            isWithoutCertificates ||
+            (hints.secureMode === false && live?.policy?.secureMode === true)
+                ? []
+                : await findUndeclaredSession(live?.policy, context, `${plan.component}-policy`),
         deletedDefaultRules: [...(last?.restores ?? []), ...retired.flatMap(({ state }) => state.restores)],
         live,
         isOffline: getRunState(context).isOffline,
@@ -143,7 +167,7 @@ function isLeftAlone(rule: ApiRule, { defaultRules, knownRules }: PlanHints, own
  * refuse the call, a preview fails, unless the deployment may present a renewed certificate.
  */
 function readAccount(
-    { checked, oldInputs }: DeclaredPlan,
+    { checked, oldInputs, hints }: DeclaredPlan,
     own: OwnCertificates | undefined,
     savedOutputs: SavedOutputs | undefined,
     context: ApiContext,
@@ -154,7 +178,15 @@ function readAccount(
         const api = withFallbackCertificates(online.client, { clientCertificates });
         try {
             await verifyAccount(api, { ...NO_EVIDENCE, accountId }, false, online);
-            const [rules, cas] = [await readRules(api, CACHED), await readCas(api, CACHED)];
+            for (const [index, CaId] of savedOutputs?.caIds.entries() ?? []) {
+                const pem = savedOutputs?.authorityPems[index];
+                if (pem)
+                    api.storedCas.set(CaId, { CaId, CaFingerprint: fingerprintSha1(pem), Description: "" });
+            }
+            const rules = await readRules(api, CACHED);
+            const cas = usesCas({ hints, savedOutputs }) ? await readCas(api, CACHED) : listNamedCas(rules);
+            if (!hints.isWithoutCertificates && (await readCasIfOffered(api, CACHED)) === undefined)
+                warnOfRemovedCalls(online);
             const policy = await readPolicyForPlan(api, online.declared.isDeployment);
             return { rules, cas, policy, api };
         } catch (error) {

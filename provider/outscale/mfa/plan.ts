@@ -138,7 +138,7 @@ async function checkPlan(
 
     const runState = getRunState(context);
     runState.planCertificates.push(...[inputs, oldInputs].flatMap(parseClientCertificates));
-    runState.preventsSelfLockout = true;
+    runState.isWithoutCertificates = hints.plan.isWithoutCertificates === true;
     const facts = await gatherFacts(plan, run, context);
     const failures = runChecks(facts);
     if (failures.length > 0) return { inputs: {}, failures, declaredInputs: plan.checked };
@@ -168,7 +168,7 @@ function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: Api
     return [
         toWarnings(warnAboutUnprotected(facts)),
         { warnings: confirmedLockouts.length === 0 ? [] : [{ text, kind: "confirmedLockout" }] },
-        ...notes.filter((note) => note !== undefined),
+        ...[...notes, facts.modeReview.note].filter((note) => note !== undefined),
     ];
 }
 

@@ -19,7 +19,7 @@ const lastDeploymentSchema = z.object({
 const savedOutputsSchema = z
     .object({
         /** The certificates of the accepted CAs. The first CA is the one that issues client certificates. */
-        authorityPems: z.array(pemSchema).min(1),
+        authorityPems: z.array(pemSchema),
         caIds: z.array(z.string()).catch([]),
         ruleIds: z.record(z.string(), z.string()).catch({}),
         /** Describes each rule on the account that the component does not declare. */
@@ -55,7 +55,9 @@ export function getAccountEvidence({ caIds, ruleIds, lastDeployment }: SavedOutp
 
 /** Finds the certificate of a CA by its generation (version number). The names of its rules end in that number. */
 export function findGenerationPem(outputs: SavedOutputs, generation: string): string | undefined {
-    const numbers = new Set(Object.keys(outputs.ruleIds).flatMap((name) => /-(\d+)$/.exec(name)?.[1] ?? []));
+    const byAddress = outputs.lastDeployment.rules.filter(({ authorityPems }) => authorityPems.length === 0);
+    const names = Object.keys(outputs.ruleIds).filter((key) => !byAddress.some(({ name }) => name === key));
+    const numbers = new Set(names.flatMap((name) => /-(\d+)$/.exec(name)?.[1] ?? []));
     if (numbers.size !== outputs.authorityPems.length) return undefined;
     const newestFirst = [...numbers].sort((a, b) => Number(b) - Number(a));
     return outputs.authorityPems[newestFirst.indexOf(generation)];

@@ -15,16 +15,16 @@ import { plannedKeySchema, type SessionHints } from "./hints";
 import { toWarnings } from "../../shared/access/result";
 import { quoteArgument } from "../../shared/text/naming";
 
-const REMEDIES = {
-    keys: `Set an expiration date below the maximum, or remove the key: put its id in ${quoteArgument("expire")} or ${quoteArgument("remove")} of ${quoteArgument("trustedSession")}. For a key that the program declares, first try a shorter ${quoteArgument("lifetime")} or ${quoteArgument("expirationDate")}. A key that you take out of the program needs ${quoteArgument("remove")} too.`,
-    ownKey: `Give that key more than 7 days in ${quoteArgument("trustedSession.expire")}, or deploy with another key of the root user.`,
+const listRemedies = (argument: string) => ({
+    keys: `Set an expiration date below the maximum, or remove the key: put its id in ${quoteArgument("expire")} or ${quoteArgument("remove")} of ${quoteArgument(argument)}. For a key that the program declares, first try a shorter ${quoteArgument("lifetime")} or ${quoteArgument("expirationDate")}. A key that you take out of the program needs ${quoteArgument("remove")} too.`,
+    ownKey: `Give that key more than 7 days in ${quoteArgument(`${argument}.expire`)}, or deploy with another key of the root user.`,
     rules: `Delete each such rule, or add a CA to it, before you set ${quoteArgument("trustedSession")}. If the program manages it, deploy that change first.`,
-};
+});
 
-/** Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone. */
+/** Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone, if they must name a CA. */
 export async function findSessionObstacles(
     session: SessionHints,
-    otherRules: readonly ApiRule[],
+    otherRules: readonly ApiRule[] | undefined,
     context: ApiContext,
 ): Promise<readonly string[]> {
     refuseDuplicatePolicies(context, 1);
@@ -33,16 +33,16 @@ export async function findSessionObstacles(
         if (context.declared.isDeployment || !(error instanceof PortcullisError)) throw error;
         context.log?.(
             toWarnings([
-                `The access keys were not checked for the trusted session. \`pulumi up\` does that first, and needs a key of the root user. ${error.problem}`,
+                `The access keys were not checked for ${quoteArgument(session.argument)}. \`pulumi up\` does that first, and needs a key of the root user. ${error.problem}`,
             ]),
         );
     });
     const keys = live ? predictKeys(live, session, context) : [];
-    const rules = predictRules(otherRules, context).map((rule) => toAccessRule(rule));
+    const rules = (otherRules ? predictRules(otherRules, context) : []).map((rule) => toAccessRule(rule));
     const maxSeconds = toMaxExpirationSeconds(session.maxAccessKeyExpiration);
     const found = describeObstacles(keys, rules, maxSeconds, context);
     const kinds = (["keys", "ownKey", "rules"] as const).filter((kind) => found[kind].length > 0);
-    return kinds.flatMap((kind) => [...found[kind], `  ${REMEDIES[kind]}`]);
+    return kinds.flatMap((kind) => [...found[kind], `  ${listRemedies(session.argument)[kind]}`]);
 }
 
 /** Returns the keys as the update's AccessKey and KeyAudit resources will leave them. Throws what the audit would. */

@@ -20,7 +20,7 @@ export interface ComparedRule extends NamedRule {
     readonly who?: string;
 }
 
-const listSchema = z.array(z.string().catch("")).default([]).catch([""]);
+export const listSchema = z.array(z.string().catch("")).default([]).catch([""]);
 const ruleSchema = z
     .object({
         name: z.string().catch("a rule"),

@@ -13,11 +13,13 @@ export const ownedKeySchema = z.object({
     tag: z.string().optional(),
     expirationDate: z.string().optional(),
     creationDate: z.string().optional(),
+    isTrusted: z.boolean().optional(),
 });
 
 const policySchema = z.object({
     maxAccessKeyExpirationSeconds: z.number(),
     requireTrustedEnv: z.boolean(),
+    secureMode: z.boolean().optional(),
 });
 
 export const accountRecordSchema = z.object({ keys: z.array(ownedKeySchema), policy: policySchema });
@@ -31,10 +33,11 @@ export interface AccountRecord {
 
 export async function readPolicy(api: OutscaleApi, options: CallOptions = {}): Promise<Policy> {
     const { ApiAccessPolicy } = await api.call("ReadApiAccessPolicy", {}, options);
-    const { MaxAccessKeyExpirationSeconds, RequireTrustedEnv } = ApiAccessPolicy;
+    const { MaxAccessKeyExpirationSeconds, RequireTrustedEnv, RequireTrustedEnvSecureMode } = ApiAccessPolicy;
     return {
         maxAccessKeyExpirationSeconds: MaxAccessKeyExpirationSeconds,
         requireTrustedEnv: RequireTrustedEnv,
+        ...(RequireTrustedEnvSecureMode === true && { secureMode: true }),
     };
 }
 

@@ -1,7 +1,6 @@
 /**
- * Implements the ApiAccessPolicy resource, which sets an OUTSCALE account's maximum key lifetime and enables its
- * trusted session (`requireTrustedEnv`). In a trusted session, only the calls that manage access need a client
- * certificate.
+ * Implements the ApiAccessPolicy resource, which sets an OUTSCALE account's maximum key lifetime, its trusted session
+ * (`requireTrustedEnv`) and its secure mode. It leaves alone a setting that the program does not mention.
  */
 import { z } from "zod";
 import { findChangedProperties } from "../../engine/changes";
@@ -17,33 +16,35 @@ import {
     type PlannedInputs,
     type ResourceType,
 } from "../../engine/resource";
-import { listAllKeys } from "../access-key/account-keys";
-import { readAccess } from "../lockout/account-access";
-import { accountRecordSchema, readPolicy } from "./account-record";
+import { accountRecordSchema, readPolicy, readPolicyForPlan } from "./account-record";
 import { CACHED, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockout/fallback-certificates";
-import { toMaxExpirationDuration, maxExpirationSchema, toMaxExpirationSeconds } from "./inputs";
-import { probeAccess } from "../lockout/probe";
-import { certificateFields, clientCertificateSchema } from "../schemas";
+import { limitSchema, NO_LIMIT, toMaxExpirationDuration, toMaxExpirationSeconds } from "./inputs";
+import { certificateFields, clientCertificateSchema, type CertificateInputs } from "../schemas";
 import type { Takeover } from "../takeover";
 import {
-    describeObstacles,
     describeBlockingKey,
     describeBlockingRule,
     isStricter,
     combineLoosest,
     isSamePolicy,
+    keepPrerequisites,
     undoPolicy,
     type BlockingKey,
     type Policy,
 } from "./trusted-session";
+import { runIfOnline } from "../binding/online";
+import { listStackKeys, reviewSecureMode, UNREAD_KEYS } from "./secure-mode";
+import { applyPolicy, KEY_REMEDY, RULE_REMEDY } from "./write-policy";
 import { toWarnings } from "../../shared/access/result";
-import { nameArgument, quoteArgument } from "../../shared/text/naming";
+import { nameArgument } from "../../shared/text/naming";
 
 const schema = z.object({
-    maxAccessKeyExpiration: maxExpirationSchema,
-    requireTrustedEnv: z.boolean().default(false),
+    maxAccessKeyExpiration: limitSchema,
+    requireTrustedEnv: z.boolean().optional(),
+    secureMode: z.boolean().optional(),
+    allowLockout: z.string().optional(),
     onlyRelax: z.boolean().default(false),
     blocking: z
         .array(z.object({ accessKeyId: z.string(), userName: z.string().optional(), reason: z.string() }))
@@ -65,72 +66,116 @@ export type ApiAccessPolicyInputs = Readonly<z.output<typeof schema>>;
 export interface ApiAccessPolicyState extends ApiAccessPolicyInputs {
     /** The original policy, as this resource found it on the account. `delete` restores it. */
     readonly found: Policy;
-    /** The policy that this resource set. Present only after a refresh that found another. */
+    /** The declared policy, in which an omitted setting is off. Present only if the account has another. */
     readonly applied?: Policy | undefined;
+    /** The omitted settings that were on in `found`. `delete` does not restore them. */
+    readonly leftAlone?: readonly (keyof Policy)[] | undefined;
 }
+
+const SETTINGS = ["maxAccessKeyExpiration", "requireTrustedEnv", "secureMode"] as const;
+const OFF: Policy = { maxAccessKeyExpirationSeconds: 0, requireTrustedEnv: false };
 
 /** Every account always has exactly one policy, so `create` modifies that policy and `delete` restores the original. */
 export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolicyState, OutscaleApi> = {
     token: "outscale:ApiAccessPolicy",
     schema,
 
-    check: (inputs, _now, lastInputs) =>
-        checkInputs(schema, inputs, (planned) => findPlannedObstacles(planned, lastInputs)),
+    check(given, _now, lastInputs) {
+        const { inputs, failures } = checkInputs(schema, given, (planned) =>
+            findPlannedObstacles(planned, lastInputs),
+        );
+        const isImplied = inputs.secureMode === true && inputs.requireTrustedEnv === undefined;
+        return { inputs: isImplied ? { ...inputs, requireTrustedEnv: true } : inputs, failures };
+    },
 
-    diff: (state, inputs) => ({
-        changed: findChangedProperties(
-            state,
-            inputs,
-            [
-                "maxAccessKeyExpiration",
-                "requireTrustedEnv",
-                "onlyRelax",
-                "blocking",
-                "blockingRules",
-                "record",
-                "probe",
-                "clientCertificates",
-            ],
-            { maxAccessKeyExpiration: isSameDuration },
-        ),
-        replaces: [],
-    }),
+    /** AccountMfa's own policy skips this: its plan has reviewed the secure mode. */
+    async checkInRun(given, lastInputs, context) {
+        const result = apiAccessPolicy.check(given, context.now(), lastInputs);
+        const { secureMode, onlyRelax, allowLockout, clientCertificates, plan } = result.inputs;
+        const isOn = secureMode === true;
+        const isMentioned = (secureMode ?? lastInputs.secureMode) !== undefined;
+        if (
+            result.failures.length > 0 ||
+            !isMentioned ||
+            secureMode === UNKNOWN ||
+            (isOn && onlyRelax === true)
+        )
+            return result;
+        const certificates = [{ clientCertificates, plan }].filter((each) =>
+            isKnown<CertificateInputs>(each),
+        );
+        const review = await runIfOnline(context, async (online) => {
+            const client = getResourceApi(online, ...certificates);
+            const live = await readPolicyForPlan(client, context.declared.isDeployment);
+            if (live === undefined) return undefined;
+            const isLeftAlone = secureMode === undefined && lastInputs.secureMode !== true;
+            if ((live.secureMode === true) === isOn || isLeftAlone) return {};
+            const declaredIds = isOn ? await listStackKeys(context) : [];
+            const token = typeof allowLockout === "string" ? allowLockout : undefined;
+            return reviewSecureMode({ isOn, declaredIds, allowLockout: token }, { ...online, client });
+        });
+        return {
+            ...result,
+            ...(review ?? (isOn !== (lastInputs.secureMode === true) && { note: UNREAD_KEYS })),
+        };
+    },
+
+    diff(state, inputs) {
+        const applied = state.applied ? toInputs(state.applied) : state;
+        const differs = (from: PolicyInputs, name: (typeof SETTINGS)[number]): boolean =>
+            findChangedProperties(from, inputs, [name], { maxAccessKeyExpiration: isSameDuration }).length >
+            0;
+        const isChanged = (name: (typeof SETTINGS)[number]): boolean => {
+            const wasOn = !isSamePolicy(toPolicy({ [name]: applied[name] }), OFF);
+            if (inputs[name] === undefined) return wasOn;
+            const isOff = inputs[name] === false || inputs[name] === NO_LIMIT;
+            return isOff
+                ? wasOn || !isSamePolicy(toPolicy({ [name]: state[name] }), OFF)
+                : differs(applied, name) || differs(state, name);
+        };
+        const others = [
+            "onlyRelax",
+            "blocking",
+            "blockingRules",
+            "record",
+            "probe",
+            "clientCertificates",
+        ] as const;
+        return {
+            changed: [...SETTINGS.filter(isChanged), ...findChangedProperties(state, inputs, others)],
+            replaces: [],
+        };
+    },
 
     /** Detects what the state lacks: a change by hand, or by an update that did not finish. */
     async drift(_id, state, inputs, context) {
         if (inputs.onlyRelax) return NOTHING_CHANGED;
         const live = await readPolicy(getResourceApi(context, inputs, state), CACHED);
-        if (isSamePolicy(live, toPolicy(inputs))) return NOTHING_CHANGED;
-        return { changed: ["maxAccessKeyExpiration", "requireTrustedEnv"], replaces: [] };
+        return isSamePolicy(live, toPolicy(inputs, live))
+            ? NOTHING_CHANGED
+            : { changed: SETTINGS, replaces: [] };
     },
 
     async create(inputs, context) {
         const api = getResourceApi(context, inputs);
         refuseDuplicatePolicies(context);
-        const originalPolicy = inputs.record?.policy ?? (await readPolicy(api));
-        const probe = getProbeCertificate(context, inputs);
-        await applyPolicy(toPolicy(inputs), { ...inputs, probe }, api, context);
-        return { id: "policy", state: { ...inputs, found: originalPolicy } };
+        const found = inputs.record?.policy ?? (await readPolicy(api));
+        return { id: "policy", state: await setPolicy(inputs, { found }, { ...context, client: api }) };
     },
 
     async read(id, state, context) {
-        const api = await getApiForRefresh(context, state);
-        const livePolicy = await readPolicy(api, CACHED);
+        const live = await readPolicy(await getApiForRefresh(context, state), CACHED);
         // With `onlyRelax`, a live policy that is no stricter than the declared one is not drift.
-        if (state.onlyRelax && !isStricter(livePolicy, toPolicy(state))) return { id, state };
-        const { maxAccessKeyExpiration: _recordedLimit, applied = toPolicy(state), ...kept } = state;
-        const rest = isSamePolicy(applied, livePolicy) ? kept : { ...kept, applied };
-        const limit = toMaxExpirationDuration(livePolicy.maxAccessKeyExpirationSeconds);
-        const limitField = limit === undefined ? {} : { maxAccessKeyExpiration: limit };
-        return { id, state: { ...rest, ...limitField, requireTrustedEnv: livePolicy.requireTrustedEnv } };
+        const isSame = state.onlyRelax
+            ? !isStricter(live, keepPrerequisites(toPolicy(state, live), live))
+            : isSamePolicy(live, toPolicy(state));
+        return { id, state: isSame ? state : withLivePolicy(state, state.applied ?? toPolicy(state), live) };
     },
 
-    async update(_id, state, inputs, context) {
+    update(_id, state, inputs, context) {
         refuseDuplicatePolicies(context);
-        const api = getResourceApi(context, inputs, state);
-        const probe = getProbeCertificate(context, inputs);
-        await applyPolicy(toPolicy(inputs), { ...inputs, probe }, api, context);
-        return { ...inputs, found: state.found };
+        const last = { found: state.found, applied: state.applied ?? toPolicy(state) };
+        return setPolicy(inputs, last, { ...context, client: getResourceApi(context, inputs, state) });
     },
 
     async delete(_id, state, context) {
@@ -148,32 +193,89 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
     },
 };
 
+/** A setting that has left the program gets its original value, unless that is stricter. */
+async function setPolicy(
+    inputs: ApiAccessPolicyInputs,
+    { found, applied }: Pick<ApiAccessPolicyState, "found" | "applied">,
+    context: Context<OutscaleApi>,
+): Promise<ApiAccessPolicyState> {
+    const choose = (live: Policy): Policy => {
+        const base =
+            applied && !inputs.onlyRelax ? combineLoosest(undoPolicy(found, applied, live), live) : live;
+        const desired = toPolicy(inputs, base);
+        if (desired.secureMode === true && inputs.requireTrustedEnv === false) throw undeclaredModeError();
+        return keepPrerequisites(inputs.onlyRelax ? combineLoosest(desired, live) : desired, live);
+    };
+    const live = await applyPolicy(
+        choose,
+        { ...inputs, probe: getProbeCertificate(context, inputs) },
+        context,
+    );
+    if (inputs.onlyRelax) return { ...inputs, found };
+    const [declared, kept] = [toPolicy(inputs), toPolicy(inputs, found)];
+    const leftAlone = (["maxAccessKeyExpirationSeconds", "requireTrustedEnv"] as const).filter(
+        (key) => declared[key] !== kept[key],
+    );
+    const state = {
+        ...inputs,
+        requireTrustedEnv: declared.requireTrustedEnv,
+        found,
+        ...(leftAlone.length > 0 && { leftAlone }),
+    };
+    return isSamePolicy(live, declared) ? state : withLivePolicy(state, declared, live);
+}
+
+function withLivePolicy(state: ApiAccessPolicyState, applied: Policy, live: Policy): ApiAccessPolicyState {
+    const { maxAccessKeyExpiration: _limit, secureMode: _mode, applied: _applied, ...kept } = state;
+    return { ...kept, ...toInputs(live), ...(!isSamePolicy(applied, live) && { applied }) };
+}
+
+function undeclaredModeError(): PortcullisError {
+    return new PortcullisError({
+        code: "AmbiguousMatch",
+        property: "requireTrustedEnv",
+        problem:
+            "The account is in the secure mode, which needs the trusted session, and which the program does not mention.",
+        remedy: `To turn both off, set ${nameArgument("secureMode", "false")}. To keep both, leave out ${nameArgument("requireTrustedEnv")}. The policy was not changed.`,
+    });
+}
+
 /** Puts back the original value of each setting, unless somebody else has changed that setting since. */
 async function restorePolicy(
     state: ApiAccessPolicyState,
     api: OutscaleApi,
     context: Context<OutscaleApi>,
 ): Promise<void> {
-    const restored = undoPolicy(state.found, state.applied ?? toPolicy(state), await readPolicy(api));
-    await applyPolicy(restored, state, api, context);
+    const original = {
+        ...state.found,
+        ...Object.fromEntries((state.leftAlone ?? []).map((key) => [key, OFF[key]])),
+    };
+    const choose = (live: Policy): Policy => undoPolicy(original, state.applied ?? toPolicy(state), live);
+    const restored = await applyPolicy(choose, state, { ...context, client: api });
     if (isSamePolicy(restored, state.found)) return;
     const text = `The API access policy keeps what was changed outside this stack. Now: ${formatPolicy(restored)}. Originally: ${formatPolicy(state.found)}.`;
     context.log?.(toWarnings([text]));
 }
 
 export const policyTakeover: Takeover<ApiAccessPolicyInputs> = {
-    async review({ maxAccessKeyExpiration, requireTrustedEnv }, read) {
-        const inputs: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv };
+    async review({ maxAccessKeyExpiration, requireTrustedEnv, secureMode }, read) {
+        const inputs: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv, secureMode };
         if (!isKnown<PolicyInputs>(inputs)) return undefined;
         const live = await read(readPolicy);
-        if (live === undefined || !isStricter(live, toPolicy(inputs))) return undefined;
+        if (live === undefined || !isStricter(live, toPolicy(inputs, live))) return undefined;
         return `The account's API access policy is stricter than the program's, and will be relaxed. Now: ${formatPolicy(live)}.`;
     },
 };
 
-function formatPolicy({ maxAccessKeyExpirationSeconds: seconds, requireTrustedEnv }: Policy): string {
+function formatPolicy({
+    maxAccessKeyExpirationSeconds: seconds,
+    requireTrustedEnv,
+    secureMode,
+}: Policy): string {
     const keys = seconds === 0 ? "keys need not expire" : `keys expire within ${seconds} seconds`;
-    return `${keys}, ${requireTrustedEnv ? "with" : "without"} a trusted session`;
+    return secureMode === true
+        ? `${keys}, in the secure mode`
+        : `${keys}, ${requireTrustedEnv ? "with" : "without"} a trusted session`;
 }
 
 /** Returns the inputs of the program's ApiAccessPolicy resources, except those with `onlyRelax`. */
@@ -191,109 +293,22 @@ export function refuseDuplicatePolicies(context: Context<OutscaleApi>, stillToDe
     });
 }
 
-type PolicyInputs = Pick<ApiAccessPolicyInputs, "maxAccessKeyExpiration" | "requireTrustedEnv">;
+type PolicyInputs = Pick<ApiAccessPolicyInputs, (typeof SETTINGS)[number]>;
 
-function toPolicy({ maxAccessKeyExpiration, requireTrustedEnv }: PolicyInputs): Policy {
+/** @param omitted has the settings that the inputs do not mention */
+function toPolicy({ maxAccessKeyExpiration: limit, ...inputs }: PolicyInputs, omitted = OFF): Policy {
     return {
-        maxAccessKeyExpirationSeconds: toMaxExpirationSeconds(maxAccessKeyExpiration),
-        requireTrustedEnv,
+        maxAccessKeyExpirationSeconds:
+            limit === undefined ? omitted.maxAccessKeyExpirationSeconds : toMaxExpirationSeconds(limit),
+        requireTrustedEnv: inputs.requireTrustedEnv ?? omitted.requireTrustedEnv,
+        ...((inputs.secureMode ?? omitted.secureMode) === true && { secureMode: true }),
     };
 }
 
-type ApplyOptions = Pick<ApiAccessPolicyInputs, "probe"> & Partial<Pick<ApiAccessPolicyInputs, "onlyRelax">>;
-
-/**
- * Sets the policy. Refuses a stricter policy if a key, rule or certificate blocks it. If the new policy requires a
- * trusted session, makes a test call with the `probe` certificate, and restores the previous policy if the call fails.
- */
-function applyPolicy(
-    requested: Policy,
-    { probe, onlyRelax = false }: ApplyOptions,
-    api: OutscaleApi,
-    context: Context<OutscaleApi>,
-): Promise<void> {
-    return api.runExclusively(async () => {
-        const current = await readPolicy(api);
-        const desired = onlyRelax ? combineLoosest(requested, current) : requested;
-        if (isSamePolicy(desired, current)) return;
-        if (isStricter(desired, current))
-            await refuseObstacles(desired, current, probe, { ...context, client: api });
-        await writePolicy(api, desired);
-        if (!desired.requireTrustedEnv || probe === undefined) return;
-        const probeApi = api.withOnlyCertificate(probe);
-        const refusal = await probeAccess(probeApi, context).catch((error: unknown) => error);
-        if (refusal === undefined) return;
-        await writePolicy(api, current);
-        throw new PortcullisError({
-            code: "ProofFailed",
-            problem:
-                "No call with the client certificate succeeded in the trusted session, so the previous policy was restored.",
-            remedy: "Check the rule that should admit the certificate, then run again.",
-            cause: refusal,
-        });
-    });
+function toInputs({ maxAccessKeyExpirationSeconds, ...modes }: Policy): PolicyInputs {
+    const limit = toMaxExpirationDuration(maxAccessKeyExpirationSeconds);
+    return { ...modes, ...(limit !== undefined && { maxAccessKeyExpiration: limit }) };
 }
-
-async function writePolicy(api: OutscaleApi, policy: Policy): Promise<void> {
-    await api.call("UpdateApiAccessPolicy", {
-        MaxAccessKeyExpirationSeconds: policy.maxAccessKeyExpirationSeconds,
-        RequireTrustedEnv: policy.requireTrustedEnv,
-    });
-}
-
-/** Throws one error for all obstacles on the live account, so that the user can fix them before the next run. */
-async function refuseObstacles(
-    desired: Policy,
-    current: Policy,
-    probe: ApplyOptions["probe"],
-    context: Context<OutscaleApi>,
-): Promise<void> {
-    const { maxAccessKeyExpirationSeconds: maxSeconds, requireTrustedEnv: isTrusted } = desired;
-    const keys = maxSeconds === 0 ? [] : await listAllKeys(context.client);
-    const rules = isTrusted ? (await readAccess(context.client, [])).rules : [];
-    const found = describeObstacles(keys, rules, maxSeconds, context);
-    const certificate = isTrusted && (await findCertificateProblem(probe, found.rules.length === 0, context));
-    const obstacles = [
-        { problems: found.keys, remedy: `For a key: ${KEY_REMEDY}` },
-        { problems: found.ownKey, remedy: PROVIDER_KEY_REMEDY },
-        { problems: found.rules, remedy: `For a rule: ${RULE_REMEDY}` },
-        { problems: certificate ? [certificate] : [], remedy: CERTIFICATE_REMEDY },
-    ].filter(({ problems }) => problems.length > 0);
-    if (obstacles.length === 0) return;
-    throw new PortcullisError({
-        code: "Lockout",
-        problem: `Refused to ${describeChange(desired, current)}: ${obstacles.flatMap(({ problems }) => problems).join(" ")}`,
-        remedy: `${obstacles.map(({ remedy }) => remedy).join(" ")} The policy was not changed.`,
-    });
-}
-
-/**
- * Returns why no client certificate would work in a trusted session, or undefined if one would. Tests `probe` if it is
- * set. Otherwise, it is enough that the provider's own calls already use a certificate.
- */
-async function findCertificateProblem(
-    probe: ApplyOptions["probe"],
-    allRulesRequireCertificate: boolean,
-    { client: api, sleep }: Context<OutscaleApi>,
-): Promise<string | undefined> {
-    if (probe === undefined) {
-        // If every rule requires a certificate, the provider's earlier calls can only have succeeded with one.
-        if (allRulesRequireCertificate || api.hasCertificate) return undefined;
-        return "There is no client certificate to call with.";
-    }
-    if ((await probeAccess(api.withOnlyCertificate(probe), { sleep })) === undefined) return undefined;
-    return `A call with the client certificate (${nameArgument("probe")}) was refused by the access rules.`;
-}
-
-function describeChange(desired: Policy, current: Policy): string {
-    if (desired.requireTrustedEnv && !current.requireTrustedEnv) return "require a trusted session";
-    return `limit the lifetime of access keys to ${desired.maxAccessKeyExpirationSeconds} seconds`;
-}
-
-const PROVIDER_KEY_REMEDY = `For the provider's own key: extend it with a duration in ${quoteArgument("expire")} of \`KeyAudit\` or of AccountMfa's ${quoteArgument("trustedSession")}, or configure another key of the root user.`;
-const CERTIFICATE_REMEDY = `For the certificate: set ${quoteArgument("probe")}, or AccountMfa's ${quoteArgument("operator")}, to one that a rule admits, or configure one for the provider.`;
-const KEY_REMEDY = `Set an expiration date below the maximum, or remove the key. \`KeyAudit\` or AccountMfa's ${quoteArgument("trustedSession")} can do either, by the key's id.`;
-const RULE_REMEDY = "Retire the rule, or add a CA to it, in an earlier deployment.";
 
 /**
  * Returns the failures that a preview can detect: the blocking keys and rules that KeyAudit reported, and a trusted
@@ -303,24 +318,30 @@ function findPlannedObstacles(
     inputs: PlannedInputs<ApiAccessPolicyInputs>,
     lastInputs: unknown,
 ): readonly CheckFailure[] {
-    const { requireTrustedEnv, maxAccessKeyExpiration, blocking, blockingRules: rules } = inputs;
-    const requiresTrustedSession = requireTrustedEnv === true;
-    if (requiresTrustedSession && maxAccessKeyExpiration === undefined) {
-        const reason =
-            'A trusted session requires a maximum lifetime for access keys. Set one, for example "90d".';
+    const { requireTrustedEnv, secureMode, maxAccessKeyExpiration, blocking, blockingRules: rules } = inputs;
+    const hasLimit = maxAccessKeyExpiration !== undefined && maxAccessKeyExpiration !== NO_LIMIT;
+    if (secureMode === true && requireTrustedEnv === false)
+        return [
+            {
+                property: "secureMode",
+                reason: `The secure mode needs the trusted session. Leave out ${nameArgument("requireTrustedEnv")}.`,
+            },
+        ];
+    if ((requireTrustedEnv === true || secureMode === true) && !hasLimit) {
+        const reason = `${secureMode === true ? "The secure mode" : "A trusted session"} requires a maximum lifetime for access keys. Set one, for example "90d".`;
         return [{ property: "maxAccessKeyExpiration", reason }];
     }
     const lastParsed = schema.safeParse(lastInputs);
     const wasDeployed = lastParsed.success && Object.keys(lastInputs ?? {}).length > 0;
-    const desired: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv };
+    const desired: PlannedInputs<PolicyInputs> = { maxAccessKeyExpiration, requireTrustedEnv, secureMode };
     // Obstacles only matter if the policy becomes stricter than in the last deployment.
     const isNoStricter =
         wasDeployed &&
         isKnown<PolicyInputs>(desired) &&
         !isStricter(toPolicy(desired), toPolicy(lastParsed.data));
     if (inputs.onlyRelax === true || isNoStricter) return [];
-    const keyObstacles = blocking === UNKNOWN || maxAccessKeyExpiration === undefined ? [] : blocking;
-    const ruleObstacles = rules === UNKNOWN || !requiresTrustedSession ? [] : rules;
+    const keyObstacles = blocking === UNKNOWN || !hasLimit ? [] : blocking;
+    const ruleObstacles = rules === UNKNOWN || requireTrustedEnv !== true || secureMode === true ? [] : rules;
     const toFailure = (property: string, obstacle: string, remedy: string): CheckFailure => ({
         property,
         reason: `${obstacle} ${remedy} If you have already done that elsewhere, run \`pulumi refresh\`. The policy was not changed.`,

@@ -3,7 +3,8 @@ import { PortcullisError } from "../../shared/errors";
 import type { OutscaleApi } from "../api/client";
 import type { RecordedRule } from "../rule/recorded-rule";
 import { readPolicy } from "./account-record";
-import { formatSessionEnding, type Policy } from "./trusted-session";
+import { nameArgument } from "../../shared/text/naming";
+import { formatSessionEnding, SECURE_MODE_EFFECT, type Policy } from "./trusted-session";
 
 /**
  * Throws if a key with this date (undefined for none) would outlive the maximum, which it may reach exactly.
@@ -26,6 +27,16 @@ export function assertWithinMaximum(
     });
 }
 
+/** @param action completes "Refused to …", for a key that is not trusted */
+export function assertWithoutSecureMode(action: string, { secureMode }: Pick<Policy, "secureMode">): void {
+    if (secureMode !== true) return;
+    throw new PortcullisError({
+        code: "InvalidInput",
+        problem: `Refused to ${action}: in the account's secure mode, ${SECURE_MODE_EFFECT}.`,
+        remedy: `Make the key in Cockpit, and declare it with ${nameArgument("adoptId")} under a new name, or not at all. This change was not made.`,
+    });
+}
+
 /** Throws if the rule names no CA, and the account has a trusted session, in which every rule must. */
 export async function assertRestorable(
     { ruleId, caIds }: Pick<RecordedRule, "ruleId" | "caIds">,
@@ -33,7 +44,8 @@ export async function assertRestorable(
 ): Promise<void> {
     if (caIds.length > 0) return;
     const policy = await readPolicy(api);
-    if (!policy.requireTrustedEnv) return;
+    // Whether the secure mode allows the rule is for OUTSCALE to say.
+    if (!policy.requireTrustedEnv || policy.secureMode === true) return;
     throw new PortcullisError({
         code: "AmbiguousMatch",
         problem: `Refused to restore the access rule ${ruleId}: it names no CA, and the account has a trusted session, in which every rule must.`,

@@ -13,6 +13,8 @@ export interface Policy {
     readonly maxAccessKeyExpirationSeconds: number;
     /** Whether a trusted session is required. */
     readonly requireTrustedEnv: boolean;
+    /** Set in the secure mode, in which only trusted access keys work. It needs the trusted session. */
+    readonly secureMode?: boolean | undefined;
 }
 
 /** A key that a maximum lifetime does not allow. */
@@ -28,7 +30,7 @@ export interface BlockingKey {
 /**
  * Returns the keys that never expire, or expire too late: OUTSCALE requires the remaining lifetime of every key, even
  * an inactive one, to be below the maximum. If `maxSeconds` is 0, any expiration date is enough.
- * Source: OUTSCALE API specification 1.42.0, UpdateApiAccessPolicy (an older tutorial says "greater or equal").
+ * Source: OUTSCALE API specification 1.43.3, UpdateApiAccessPolicy (an older tutorial says "greater or equal").
  */
 export function findBlockingKeys(
     keys: readonly Pick<OwnedKey, "accessKeyId" | "userName" | "expirationDate">[],
@@ -101,7 +103,9 @@ export function isStricter(policy: Policy, other: Policy): boolean {
     const getMaxSeconds = ({ maxAccessKeyExpirationSeconds: seconds }: Policy): number =>
         seconds === 0 ? Infinity : seconds;
     return (
-        (policy.requireTrustedEnv && !other.requireTrustedEnv) || getMaxSeconds(policy) < getMaxSeconds(other)
+        (policy.secureMode === true && other.secureMode !== true) ||
+        (policy.requireTrustedEnv && !other.requireTrustedEnv) ||
+        getMaxSeconds(policy) < getMaxSeconds(other)
     );
 }
 
@@ -111,31 +115,42 @@ export function combineLoosest(left: Policy, right: Policy): Policy {
     return {
         maxAccessKeyExpirationSeconds: seconds.includes(0) ? 0 : Math.max(...seconds),
         requireTrustedEnv: left.requireTrustedEnv && right.requireTrustedEnv,
+        ...(left.secureMode === true && right.secureMode === true && { secureMode: true }),
     };
 }
 
-/** Returns `live` with the `original` value of each setting that is still as `applied`. */
+/** Returns `live` with the `original` value of each setting that is still as `applied`. It never turns the secure mode on. */
 export function undoPolicy(original: Policy, applied: Policy, live: Policy): Policy {
     const undo = <Key extends keyof Policy>(key: Key) => (live[key] === applied[key] ? original : live)[key];
-    const [requireTrustedEnv, seconds] = [undo("requireTrustedEnv"), undo("maxAccessKeyExpirationSeconds")];
-    // A trusted session that stays needs a maximum.
-    const keepsMaximum = requireTrustedEnv && seconds === 0;
-    return {
-        requireTrustedEnv,
-        maxAccessKeyExpirationSeconds: keepsMaximum ? live.maxAccessKeyExpirationSeconds : seconds,
+    const undone = {
+        requireTrustedEnv: undo("requireTrustedEnv"),
+        maxAccessKeyExpirationSeconds: undo("maxAccessKeyExpirationSeconds"),
+        secureMode: live.secureMode === true && undo("secureMode"),
     };
+    return keepPrerequisites(undone, live);
 }
 
+/** A secure mode that stays needs the trusted session, and that needs a maximum. */
+export function keepPrerequisites({ secureMode, ...policy }: Policy, live: Policy): Policy {
+    const requireTrustedEnv = policy.requireTrustedEnv || secureMode === true;
+    const { maxAccessKeyExpirationSeconds } =
+        requireTrustedEnv && policy.maxAccessKeyExpirationSeconds === 0 ? live : policy;
+    return { maxAccessKeyExpirationSeconds, requireTrustedEnv, ...(secureMode === true && { secureMode }) };
+}
+
+export const SECURE_MODE_EFFECT =
+    "only access keys work that were made in Cockpit, after multi-factor sign-in";
 export const SESSION_EFFECT = "an access key alone works for all calls that do not manage access";
 
 /** Completes "To turn it off, …". The maximum lifetime stays as it is. */
 export function formatSessionEnding({ maxAccessKeyExpirationSeconds: seconds }: Policy): string {
-    return `call OUTSCALE's \`UpdateApiAccessPolicy\` with \`RequireTrustedEnv\` false and \`MaxAccessKeyExpirationSeconds\` ${seconds}`;
+    return `call OUTSCALE's \`UpdateApiAccessPolicy\` with \`RequireTrustedEnv\` and \`RequireTrustedEnvSecureMode\` false, and \`MaxAccessKeyExpirationSeconds\` ${seconds}`;
 }
 
 export function isSamePolicy(left: Policy, right: Policy): boolean {
     return (
         left.requireTrustedEnv === right.requireTrustedEnv &&
+        (left.secureMode === true) === (right.secureMode === true) &&
         left.maxAccessKeyExpirationSeconds === right.maxAccessKeyExpirationSeconds
     );
 }

@@ -15,8 +15,9 @@ export const UNREAD_POLICY = "whether a trusted session waives certificates: Rea
 const sessionSchema = z.object({
     requireTrustedEnv: z.literal(true),
     onlyRelax: z.literal(false).optional(),
+    secureMode: z.boolean().optional(),
     // A refresh copies a session that was turned on by hand into the state.
-    applied: z.object({ requireTrustedEnv: z.literal(true) }).optional(),
+    applied: z.object({ requireTrustedEnv: z.literal(true), secureMode: z.boolean().optional() }).optional(),
     found: z.object({ requireTrustedEnv: z.boolean() }).optional(),
 });
 
@@ -42,15 +43,17 @@ export async function findUndeclaredSession(
     ];
     const isOwn = deployed.some(({ name, outputs }) => {
         const session = sessionSchema.safeParse(outputs).data;
-        return session !== undefined && !(name === leavingName && session.found?.requireTrustedEnv === true);
+        if (session === undefined) return false;
+        const hasOthersMode = live.secureMode === true && (session.applied ?? session).secureMode !== true;
+        return !(name === leavingName && (session.found?.requireTrustedEnv === true || hasOthersMode));
     });
     if (isOwn) return [];
     const declaration =
         leavingName === undefined
             ? `first deploy an \`ApiAccessPolicy\` with ${quoteArgument("requireTrustedEnv", "true")}`
-            : `set ${quoteArgument("trustedSession")}`;
+            : `set ${live.secureMode === true ? `${quoteArgument("expiringKeys")} and ${quoteArgument("secureMode", "true")}` : quoteArgument("trustedSession")}`;
     const reason = [
-        `The account has a trusted session that this program does not declare, so ${SESSION_EFFECT}, whatever certificate the rules require. Nothing was changed.`,
+        `The account has ${live.secureMode === true ? "the secure mode, and with it " : ""}a trusted session that this program does not declare, so ${SESSION_EFFECT}, whatever certificate the rules require. Nothing was changed.`,
         `To turn it off, ${formatSessionEnding(live)}. Callers without a certificate are then refused.`,
         `To keep it, ${declaration}.`,
     ].join("\n  ");

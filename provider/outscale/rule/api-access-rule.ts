@@ -29,6 +29,7 @@ import {
     type DescribedCriteria,
     type RuleCriteria,
 } from "./rule-criteria";
+import { describeRuleChange } from "./rule-table";
 import { criteriaComparators } from "./rule-equality";
 import {
     callerFields,
@@ -95,12 +96,16 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
     checkInRun(inputs, lastInputs, context) {
         const result = apiAccessRule.check(inputs, context.now(), lastInputs);
         const { caIds, ipRanges } = result.inputs;
-        if (result.failures.length > 0 || caIds === UNKNOWN || caIds.length > 0)
-            return Promise.resolve(result);
-        return Promise.resolve({
-            ...result,
-            failures: findDocumentationFailures("ipRanges", ipRanges, context),
-        });
+        if (result.failures.length > 0) return Promise.resolve(result);
+        const isByAddress = caIds !== UNKNOWN && caIds.length === 0;
+        const failures = isByAddress ? findDocumentationFailures("ipRanges", ipRanges, context) : [];
+        // An adoption says for itself what it changes.
+        const isAdoption = Object.keys(lastInputs).length === 0 && inputs.adoptId !== undefined;
+        const note =
+            failures.length > 0 || isAdoption
+                ? undefined
+                : describeRuleChange(lastInputs, result.inputs, context);
+        return Promise.resolve({ ...result, failures, note });
     },
 
     diff(state, inputs) {

@@ -24,7 +24,7 @@ import { findRetiredRules } from "../run-state";
 import { CACHED, type ClientCertificate, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getProtectedIdentities } from "../lockout/protected-identities";
-import { listPlanCertificates, getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
+import { getProbeCertificate, getResourceApi, getApiForRefresh } from "../lockout/fallback-certificates";
 import { PROOF_TOKEN } from "../plan/plan-inputs";
 import { assertRestorable } from "../policy/limits";
 import { probeAccess } from "../lockout/probe";
@@ -210,7 +210,8 @@ async function retireRules(
 ): Promise<void> {
     const client = getResourceApi(context, state);
     const protect = getProtectedIdentities(context, state);
-    const [probe] = state.plan === undefined ? state.clientCertificates : listPlanCertificates(context);
+    const probe =
+        state.plan === undefined ? state.clientCertificates[0] : getProbeCertificate(context, state);
     const retireRule = async (rule: ApiRule, liveRules: readonly ApiRule[]): Promise<void> => {
         assertSafeToRetire(rule, liveRules, protect, client);
         await deleteRuleSafely(rule.ApiAccessRuleId, { current: protect, previous }, { ...context, client });

@@ -37,6 +37,7 @@ const proofSchema = z.object({
 });
 const policySchema = z.object({
     requireTrustedEnv: z.boolean().catch(false),
+    secureMode: z.boolean().catch(false),
     onlyRelax: z.boolean().catch(false),
 });
 
@@ -54,16 +55,20 @@ export function readGate(
     const otherRules = parseResources(resources, "outscale:ApiAccessProof", proofSchema)
         .parsed.filter(({ state }) => state.protectPrevious)
         .flatMap(({ state }) => state.otherRules);
-    const hasSession = parseResources(resources, "outscale:ApiAccessPolicy", policySchema).parsed.some(
-        ({ state }) => state.requireTrustedEnv && !state.onlyRelax,
-    );
+    const { requireTrustedEnv, secureMode } = readStoredPolicy(resources) ?? {};
     const gate: Gate = {
         id: "api",
         title: formatTitle(resources, owner),
-        entries: rules.flatMap((rule) => [
-            ...listEntries(rule, certificates),
-            ...(hasSession ? listSessionEntries(rule) : []),
-        ]),
+        entries: rules
+            .flatMap((rule) => [
+                ...listEntries(rule, certificates),
+                ...(requireTrustedEnv === true && rule.caIds.length > 0 ? listSessionEntries(rule) : []),
+            ])
+            .map((entry): Entry =>
+                secureMode === true
+                    ? { ...entry, how: [...entry.how, ["in the secure mode, if the key is trusted"]] }
+                    : entry,
+            ),
         protectBy: ["address"],
         unknown: unread.flatMap((part) => part.unread ?? []).map(({ name }) => name),
         unchecked: [
@@ -74,6 +79,14 @@ export function readGate(
         recovery: describeRecovery(rules, unread.length === 0),
     };
     return [{ owner, gates: [gate] }, ...unread];
+}
+
+export function readStoredPolicy(
+    resources: readonly StoredResource[],
+): z.output<typeof policySchema> | undefined {
+    return parseResources(resources, "outscale:ApiAccessPolicy", policySchema).parsed.find(
+        ({ state }) => !state.onlyRelax,
+    )?.state;
 }
 
 export function formatTitle(resources: readonly StoredResource[], { type, name }: Owner): string {
@@ -101,7 +114,8 @@ export function readRules(
         ),
         ...managed.parsed.map(({ resource: { name }, state }) => ({
             ...state,
-            name: name === `${owner.name}-backup-rule` ? "backup" : name,
+            name:
+                name === `${owner.name}-backup-rule` ? "backup" : name.replace(`${owner.name}-address-`, ""),
         })),
     ];
     return {

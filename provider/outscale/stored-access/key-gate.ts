@@ -8,17 +8,18 @@ import {
 } from "../../engine/state/stored-resources";
 import type { Entry } from "../../shared/access/gate";
 import { locatePage } from "../../shared/manual";
-import { hasKeyExpired, type OwnedKey } from "../access-key/account-keys";
+import { isKeyValid, type OwnedKey } from "../access-key/account-keys";
 import { ownedKeySchema } from "../policy/account-record";
 import { describeOwner } from "../policy/trusted-session";
 import { storedAuditSchema } from "../upgrade-state";
-import { formatTitle } from "./gate";
+import { formatTitle, readStoredPolicy } from "./gate";
 
 const keySchema = ownedKeySchema.extend({
     userName: z.string().optional().catch("[secret]"),
     state: ownedKeySchema.shape.state.catch("ACTIVE"),
     tag: z.string().optional().catch(undefined),
     gone: z.boolean().optional(),
+    secretKey: z.unknown().optional(),
     previous: z.object({ accessKeyId: z.string(), expirationDate: z.string().optional() }).optional(),
 });
 
@@ -27,6 +28,8 @@ interface StoredKey {
     /** The name of its AccessKey resource. Absent if only a KeyAudit has seen the key. */
     readonly name?: string;
     readonly isPrevious?: true;
+    /** Whether its resource has created it, so that it is not trusted. Absent without a resource. */
+    readonly isMade?: boolean;
 }
 
 /** Returns undefined if the state has no resource that knows keys. */
@@ -47,8 +50,8 @@ export function listStoredKeys(
         .flatMap(({ state }) => state.keys)
         .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId));
     const own = managed.parsed.flatMap(
-        ({ resource: { name }, state: { previous, gone, ...key } }): StoredKey[] => [
-            ...(gone === true ? [] : [{ key, name }]),
+        ({ resource: { name }, state: { previous, gone, secretKey, ...key } }): StoredKey[] => [
+            ...(gone === true ? [] : [{ key, name, isMade: secretKey !== undefined }]),
             ...(previous === undefined
                 ? []
                 : [
@@ -56,6 +59,7 @@ export function listStoredKeys(
                           key: { ...key, state: "ACTIVE", expirationDate: undefined, ...previous },
                           name,
                           isPrevious: true,
+                          isMade: true,
                       } as const,
                   ]),
         ],
@@ -72,8 +76,11 @@ export function readKeyGate(
     now: Date,
 ): readonly AccessPart[] {
     const { keys = [], unread = [] } = listStoredKeys(resources) ?? {};
+    const isSecure = readStoredPolicy(resources)?.secureMode === true;
     const entries = keys
-        .filter(({ key }) => key.state === "ACTIVE" && !hasKeyExpired(key, now))
+        .filter(
+            ({ key, isMade }) => isKeyValid(key, now) && !(isSecure && (isMade ?? key.isTrusted !== true)),
+        )
         .map((key) => toEntry(key, `${owner.name}-key-`))
         .sort((a, b) => Number(a.who > b.who) - Number(a.who < b.who));
     if (entries.length + unread.length === 0) return [];

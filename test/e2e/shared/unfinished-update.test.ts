@@ -59,7 +59,7 @@ describe("an unfinished update of Vault", function () {
     let token: string;
 
     const createToken = async (): Promise<string> =>
-        (await vault.api.call("POST", "auth/token/create", {})).token;
+        String((await vault.api.call("POST", "auth/token/create", {})).token);
     const declare = (tokenTtl: string) => () => {
         const address = vault.proxied.server.url;
         const provider = new Provider("vault", { address, token: pulumi.secret(token) });

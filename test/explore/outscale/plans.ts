@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { seeded } from "../../support/shared/random";
 import { nameFailure } from "../shared/runs";
 import { countCalls, explore, prepare, type Prepared } from "./run";
-import { scenarios, trustedScenarios } from "./scenarios";
+import { addressScenarios, scenarios, trustedScenarios } from "./scenarios";
 import type { CrashMode } from "./world";
 
 const MODES: readonly CrashMode[] = ["before", "after", "lost"];
 
 /** Every deployment of the model, ready to be interrupted. */
 export async function preparedAll(): Promise<readonly Prepared[]> {
-    const all = [...(await scenarios()), ...(await trustedScenarios())];
+    const all = [...(await scenarios()), ...(await trustedScenarios()), ...(await addressScenarios())];
     return Promise.all(all.map((scenario) => prepare(scenario)));
 }
 

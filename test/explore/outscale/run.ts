@@ -4,6 +4,7 @@ import { OutscaleAccount, type AccountState } from "../../../emulators/outscale"
 import { Declarations } from "../../../provider/engine/declarations";
 import { seeded, type Random } from "../../support/shared/random";
 import type { Graph } from "../../support/shared/components/graph";
+import { canCall } from "../../support/outscale/cockpit";
 import { OWN_KEY } from "../../support/outscale/hand-made-keys";
 import { Engine, type StateFile } from "./engine";
 import type { Scenario } from "./scenarios";
@@ -266,6 +267,8 @@ export function assertAdmitted(
         if (!account.admits({ sourceAddress: address }))
             throw new GateFell(`${address} is out after ${moment}`);
     }
+    for (const address of prepared.scenario.strangers ?? [])
+        if (canCall(account, address)) throw new GateFell(`${address} is in after ${moment}`);
     assertKeys(prepared, account, moment);
     if (account.admits({ sourceAddress: OUTSIDE })) return;
     const isFirst = prepared.scenario.before.length === 0;
@@ -297,7 +300,7 @@ function assertKeys({ scenario, state }: Prepared, account: OutscaleAccount, mom
     const latest = account.now() + policy.MaxAccessKeyExpirationSeconds * 1_000;
     const isInLine =
         keys.every(({ ExpirationDate }) => ExpirationDate !== null && ExpirationDate < latest) &&
-        rules.every(({ CaIds }) => CaIds.length > 0);
+        (policy.RequireTrustedEnvSecureMode === true || rules.every(({ CaIds }) => CaIds.length > 0));
     if (!isInLine) throw new GateFell(`the trusted session is not in line after ${moment}`);
 }
 

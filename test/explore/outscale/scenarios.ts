@@ -3,6 +3,8 @@ import type { OutscaleAccount } from "../../../emulators/outscale";
 import { AccountMfa } from "../../../components/outscale/account-mfa/account-mfa";
 import type { AccountMfaArgs } from "../../../components/outscale/account-mfa/args";
 import { captureGraph, type Graph } from "../../support/shared/components/graph";
+import { changeKeyInCockpit } from "../../support/outscale/cockpit";
+import { OUTSIDE } from "./world";
 import { addHandMadeKeys, HAND_KEY, OLD_KEY, OWN_KEY } from "../../support/outscale/hand-made-keys";
 
 export interface Scenario {
@@ -15,6 +17,8 @@ export interface Scenario {
     readonly daysLater: number;
     /** Addresses that have to be admitted throughout. */
     readonly addresses: readonly string[];
+    /** Addresses from which no key alone may get in at any moment. Default: none. */
+    readonly strangers?: readonly string[];
     /** What the account holds besides its rules and its first key; nothing unless given. */
     readonly found?: (account: OutscaleAccount) => void;
     /** Clients whom the target gives up, by the names of their certificates; nobody unless given. */
@@ -146,5 +150,46 @@ export async function scenarios(): Promise<readonly Scenario[]> {
             daysLater: 340,
         },
         { ...base, name: "destruction", target: undefined },
+    ];
+}
+
+/** The way from certificates to addresses and the secure mode, and the life of such an account. */
+export async function addressScenarios(): Promise<readonly Scenario[]> {
+    const addresses = { runner: [OUTSIDE], office: [OFFICE] };
+    const declare = (change: AccountMfaArgs = {}) =>
+        captureGraph(() => new AccountMfa("account", { addresses, ...change }));
+    const expiringKeys = { maxAccessKeyExpiration: "90d", expire: { [OWN_KEY]: "80d" } };
+    const [first, both, alone] = [await account(), await account({ addresses }), await declare()];
+    const secure = await declare({ expiringKeys, secureMode: true });
+    const moved = await declare({ addresses: { ...addresses, office: [NEW_OFFICE] } });
+    const found = (each: OutscaleAccount) => {
+        changeKeyInCockpit(each, OWN_KEY, {
+            IsFromCockpit: true,
+            ExpirationDate: each.now() + 86_400_000 * 85,
+        });
+    };
+    const open = { daysLater: 0, addresses: [OUTSIDE, OFFICE], found };
+    const closed = { ...open, strangers: ["192.0.2.99"] };
+    const givenUp = ["account-client-operator", "account-client-ci"];
+    return [
+        {
+            ...closed,
+            name: "addresses beside certificates",
+            before: [first],
+            target: both,
+            addresses: [OFFICE],
+        },
+        { ...closed, name: "certificates no more", before: [first, both], target: alone, givenUp },
+        { ...closed, name: "another address", before: [alone], target: moved, addresses: [OUTSIDE] },
+        { ...closed, name: "the secure mode", before: [alone], target: secure },
+        { ...closed, name: "the secure mode no more", before: [secure], target: alone },
+        {
+            ...open,
+            name: "the secure mode with the first deployment",
+            before: [],
+            target: secure,
+            destroyed: true,
+        },
+        { ...open, name: "the destruction of the secure mode", before: [secure], target: undefined },
     ];
 }

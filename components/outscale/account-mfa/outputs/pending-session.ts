@@ -1,33 +1,68 @@
-/** Describes the trusted session that an update turns on, so that the plan can refuse it before the account is closed. */
+/** Describes the policy for keys that an update turns on, so that the plan can refuse it before the account is closed. */
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { hasTestingMocks } from "../../../../provider/engine/classes/engine";
 import { parseValidItems } from "../../../../provider/engine/declarations";
+import { getProperty } from "../../../../provider/engine/inputs";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import type { AccountSettings } from "../schema";
 import { nameArgument } from "../../../../provider/shared/text/naming";
 
 const ownRuleSchema = z.object({ ruleId: z.string(), isKept: z.literal(false).optional() });
 
-export function isSessionDeployed(children: readonly DeployedChild[]): boolean {
-    return children.some(({ suffix, outputs }) => suffix === "policy" && outputs.requireTrustedEnv === true);
+export function findPolicy(children: readonly DeployedChild[]): DeployedChild["outputs"] | undefined {
+    return children.find(({ suffix }) => suffix === "policy")?.outputs;
 }
 
-/** Returns undefined once the session is deployed: from then on, a refused change of the policy shuts nobody out. */
+/** Returns whether the deployed program has turned the setting on. A refresh also stores what others have. */
+function hasApplied(children: readonly DeployedChild[], setting: string): boolean {
+    const outputs = findPolicy(children);
+    return getProperty(outputs?.applied ?? outputs, setting) === true;
+}
+
+export const isSessionDeployed = (children: readonly DeployedChild[]): boolean =>
+    hasApplied(children, "requireTrustedEnv");
+
+export function hasOwnSecureMode(children: readonly DeployedChild[]): boolean {
+    return (
+        hasApplied(children, "secureMode") && getProperty(findPolicy(children)?.found, "secureMode") !== true
+    );
+}
+
+export function wantsSession({ trustedSession, secureMode }: AccountSettings): boolean {
+    return trustedSession !== undefined || secureMode === true;
+}
+
+/** Returns undefined if the update leaves the mode alone. */
+export function planSecureMode(
+    args: AccountSettings,
+    children: readonly DeployedChild[],
+): boolean | undefined {
+    const declared = (args.trustedSession ?? args.expiringKeys) && args.secureMode;
+    return declared ?? (hasOwnSecureMode(children) ? false : undefined);
+}
+
+/**
+ * Returns undefined once the policy is deployed: from then on, a refused change of it shuts nobody out. The secure mode
+ * may have been turned off by hand, which only the provider sees.
+ */
 export function describePendingSession(
-    { trustedSession, accessKeys, defaultRule, knownRules }: AccountSettings,
+    args: AccountSettings,
     children: readonly DeployedChild[],
 ): pulumi.Output<object> | undefined {
+    const { trustedSession, expiringKeys, secureMode, accessKeys, defaultRule, knownRules } = args;
     const findOutputs = (suffix: string) => children.find((child) => child.suffix === suffix)?.outputs ?? {};
-    if (trustedSession === undefined || isSessionDeployed(children)) return undefined;
+    const isDeployed = trustedSession ? isSessionDeployed(children) : findPolicy(children) !== undefined;
+    if ((trustedSession ?? expiringKeys) === undefined || (isDeployed && secureMode !== true))
+        return undefined;
     // A program cannot name the key of a unit test's account, so every such preview would be refused.
     if (hasTestingMocks() && pulumi.runtime.isDryRun()) return undefined;
     const keys = Object.entries(accessKeys).map(([name, key]) => {
         const { accessKeyId: adoptId = key.adoptId, since } = findOutputs(`key-${name}`);
-        const { lifetime, expirationDate } = key;
+        const { lifetime, expirationDate, state } = key;
         // The user's name is only for the message, and may be that of a user who is still to be created.
         const userName = typeof key.userName === "object" ? `in ${nameArgument("userName")}` : key.userName;
-        return { tag: `accessKeys.${name}`, lifetime, expirationDate, userName, adoptId, since };
+        return { tag: `accessKeys.${name}`, lifetime, expirationDate, state, userName, adoptId, since };
     });
     const listed = ["proof", "settled"]
         .map(findOutputs)
@@ -36,7 +71,8 @@ export function describePendingSession(
     const { expire, dates } = findOutputs("keys");
     // Which rules stay depends on the last two, so the session is unknown for as long as they are.
     return pulumi.secret({
-        ...trustedSession,
+        ...(trustedSession ?? expiringKeys),
+        argument: trustedSession ? "trustedSession" : "expiringKeys",
         keys,
         ruleIds,
         lastAudit: { expire, dates },

@@ -57,7 +57,10 @@ export async function buildOutputsToSave(
     const lastDeployment = pulumi.secret(whenProven.apply(([, values]) => values));
     const previousOutputs = await savedOutputs;
     // These values are missing if the proof failed, or if a refresh skipped resources that do not exist yet.
-    const required = [finalProof.provenAt, authorities.issuer.certificatePem];
+    const required = [
+        finalProof.provenAt,
+        ...(authorities.issuer ? [authorities.issuer.certificatePem] : []),
+    ];
     const isComplete = !(await Promise.all(required.map(valueIfKnown))).includes(undefined);
     // A preview saves nothing and a test with mocks has no state, so neither needs the previous outputs.
     if (isComplete || pulumi.runtime.isDryRun() || !canRunProviders()) return { ...outputs, lastDeployment };

@@ -15,7 +15,13 @@ import { foundOrSkip, type Skippable } from "../skip";
 import { withRecordedStack, type RecordedStack } from "./recorded-stack";
 import { isLastRelease, programsOf, releasesWith } from "./releases";
 import { countResources } from "./stack-record";
-import { assertProtectedUntil, forceDestroy, listChanges, upgradeStack } from "./upgrade";
+import {
+    assertProtectedUntil,
+    assertRefreshFindsNothing,
+    forceDestroy,
+    listChanges,
+    upgradeStack,
+} from "./upgrade";
 
 const ROOT = resolve(__dirname, "../../../..");
 
@@ -68,11 +74,12 @@ function emulateRecorded(folder: string): void {
     writeFileSync(file, state, { mode: 0o600 });
 }
 
-/** Asserts that a preview and a refresh change nothing, and that `destroy` leaves nothing. */
+/** Asserts that a preview and a refresh change nothing, also after an update, and that `destroy` leaves nothing. */
 export async function assertStaysAndGoes(test: Skippable, recorded: ReleasedStack): Promise<void> {
     const isQuorum = recorded.name === "quorum";
     if (isQuorum) foundOrSkip(test, hsmGround);
-    await withRecordedStack(recorded, async ({ stack, account, home }) => {
+    await withRecordedStack(recorded, async (deployment) => {
+        const { stack, account, home } = deployment;
         if (isQuorum) emulateRecorded(join(home, "hsm"));
         const all = await countResources(stack);
         const preview = await stack.preview({ diff: true });
@@ -82,6 +89,10 @@ export async function assertStaysAndGoes(test: Skippable, recorded: ReleasedStac
         assert.doesNotMatch(stdout, /Who gets in at .*\d (gain|lose)/);
         const refresh = await stack.refresh();
         assert.deepEqual(refresh.changes, { same: all }, refresh.stdout);
+        const stored = await deployment.checkpoint();
+        await stack.up({ outputs: false });
+        await assertRefreshFindsNothing(stack);
+        await deployment.restore(stored);
         await stack.destroy();
         assert.equal(await countResources(stack), 0);
         assert.deepEqual(account.cas(), []);

@@ -40,7 +40,14 @@ export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
     await stack.preview({ expectNoChanges: true });
     const second = await stack.up({ outputs: false });
     assert.deepEqual(listChanges(second), [], second.stdout);
+    await assertRefreshFindsNothing(stack);
     return update;
+}
+
+/** Call it after the first update of a stored stack. */
+export async function assertRefreshFindsNothing(stack: EngineStack): Promise<void> {
+    const { changes, stdout } = await stack.refresh({ diff: true });
+    assert.deepEqual(Object.keys(changes), ["same"], stdout);
 }
 
 /** Asserts that each of so many components refuses its removal, and that one update lets `destroy` delete them all. */

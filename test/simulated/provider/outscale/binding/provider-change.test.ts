@@ -120,14 +120,14 @@ test("the former provider takes the current one's secrets, confirmed lock-outs, 
     const stack = await openDeployed();
     const current = await declareAll(stack);
     current.declared.secrets.add("hidden");
-    getRunState(current).confirmedLockouts = ["ci"];
+    Object.assign(getRunState(current), { confirmedLockouts: ["ci"], isWithoutCertificates: true });
     const { context } = startProcess(stack.account, { now: () => new Date() });
     context.declared.peers = { ...NO_PEERS, ask: () => Promise.resolve(current.answer()) };
     const joined = await prepareDeletion("outscale:Ca", { clientCertificates: [] }, context);
     expect(context.declared.secrets).toContain("hidden");
     expect(getRunState(joined ?? context)).toMatchObject({
         confirmedLockouts: ["ci"],
-        preventsSelfLockout: true,
+        isWithoutCertificates: true,
     });
 });
 

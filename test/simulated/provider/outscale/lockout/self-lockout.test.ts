@@ -1,7 +1,6 @@
 /** A change that might lock out Pulumi itself is tried first, and undone if it does. */
 import { afterEach, describe, expect, it, jest } from "@jest/globals";
 import { deleteRuleSafely, updateRuleSafely } from "../../../../../provider/outscale/rule/safe-changes";
-import { getRunState } from "../../../../../provider/outscale/run-state";
 import { PackageProviders } from "../../../../../sdk/testing/providers/package-providers";
 import { EC, OFFICE } from "../../../../support/outscale/account-program";
 import {
@@ -29,7 +28,6 @@ function openLaggingAccount() {
         time += ms;
         return Promise.resolve();
     };
-    getRunState(process.context).preventsSelfLockout = true;
     return { account, id, context: { ...process.context, sleep }, changes: process.changes };
 }
 
