@@ -21,6 +21,8 @@ export interface MockOptions {
     readonly sourceAddress?: string;
     /** The certificate and key in Pulumi's own settings, for a stack that has no client's private key. Default: none. */
     readonly clientCertificate?: { readonly certificatePem: string; readonly privateKeyPem: string };
+    /** Whether Pulumi's key in a new OUTSCALE account was made in Cockpit, and expires in 30 days. Default: false. */
+    readonly trustedKey?: boolean;
 }
 
 export interface DeployOptions extends MockOptions {

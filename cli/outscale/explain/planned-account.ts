@@ -158,11 +158,15 @@ function applyPolicyStep(
                 RequireTrustedEnv: policy.RequireTrustedEnv && requireTrustedEnv !== false,
             }
         );
-    // A secure mode that the program does not mention may stay.
+    // A new resource leaves alone what it does not mention. A secure mode may stay in an update too.
+    const kept = step.old === undefined && step.inputs !== undefined ? policy : undefined;
     const isSecure = secureMode ?? policy?.RequireTrustedEnvSecureMode === true;
     return {
-        MaxAccessKeyExpirationSeconds: toMaxExpirationSeconds(maxAccessKeyExpiration),
-        RequireTrustedEnv: requireTrustedEnv === true,
+        MaxAccessKeyExpirationSeconds:
+            maxAccessKeyExpiration === undefined
+                ? (kept?.MaxAccessKeyExpirationSeconds ?? 0)
+                : toMaxExpirationSeconds(maxAccessKeyExpiration),
+        RequireTrustedEnv: requireTrustedEnv ?? kept?.RequireTrustedEnv === true,
         ...(isSecure && { RequireTrustedEnvSecureMode: true }),
     };
 }

@@ -1,4 +1,7 @@
-/** Defines the AccountMfa component, which guards an OUTSCALE account by certificates, addresses and its policy for keys. */
+/**
+ * Defines the AccountMfa component, which guards an OUTSCALE account by certificates, addresses and its policy for
+ * keys.
+ */
 import * as pulumi from "@pulumi/pulumi";
 import type { AccessKey } from "../../../provider/outscale/classes/access-key";
 import type { AccountMfaArgs } from "./args";
@@ -49,17 +52,20 @@ export interface AccessKeyOutput {
 
 /**
  * Makes an OUTSCALE account require client certificates, or admit only some addresses and trusted keys. It checks the
- * planned rules, then creates them, and a CA if there are `clients`. A live check (a "proof") verifies that these rules admit every
- * caller in `protect`. Only then are the default rules, which admit anyone, deleted ("retired"). A final proof runs
- * before any other deletion, and before the optional policy for keys: expiry, the trusted session, or the secure mode.
- * Destroying the component relaxes the account's API access policy, then restores the default rules.
+ * planned rules, then creates them, and a CA if there are `clients`. A live check (a "proof") verifies that these rules
+ * admit every caller in `protect`. Only then are the default rules, which admit anyone, deleted ("retired"). A final
+ * proof runs before any other deletion, and before the optional policy for keys: expiry, the trusted session, or the
+ * secure mode. Destroying the component relaxes the account's API access policy, then restores the default rules.
  */
 export class AccountMfa extends Component {
     /** The PEM certificates of the accepted CAs, starting with the CA that issues new certificates. */
     public readonly authorityPems: pulumi.Output<string[]>;
     /** Ids of the CAs on the account, in the same order. */
     public readonly caIds: pulumi.Output<string[]>;
-    /** Ids of the component's rules, by name: `<rule>-<authority>` (such as `certificate-1`), `backup`, or a name in `addresses`. */
+    /**
+     * Ids of the component's rules, by name: `<rule>-<authority>` (such as `certificate-1`), `backup`, or a name in
+     * `addresses`.
+     */
     public readonly ruleIds: pulumi.Output<Record<string, string>>;
     /** Certificates and private keys of the clients, by name; encrypted in state. */
     public readonly certificates: pulumi.Output<Record<string, ClientOutput>>;

@@ -211,13 +211,13 @@ export interface AccountMfaArgs extends LockoutArgs {
     onlyClients?: boolean;
     /**
      * Addresses or CIDR ranges that are admitted without a certificate, in case certificates fail. Addresses for
-     * documentation, such as 192.0.2.10, are refused for a real account. Removing the argument needs `allowLockout`, unless there are
-     * `addresses`, and so does a range wider than a /8, or than a /16 of IPv6. Default: none.
+     * documentation, such as 192.0.2.10, are refused for a real account. Removing the argument needs `allowLockout`,
+     * unless there are `addresses`, and so does a range wider than a /8, or than a /16 of IPv6. Default: none.
      */
     backupIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * The identities that no change may lock out. Default: every client, from any IPv4 address, and `addresses`. A name must mean the
-     * same identity in every deployment.
+     * The identities that no change may lock out. Default: every client, from any IPv4 address, and `addresses`. A name
+     * must mean the same identity in every deployment.
      */
     protect?: (ProtectedClientArgs | ProtectedIdentityArgs)[];
     /**
@@ -258,14 +258,17 @@ export interface AccountMfaArgs extends LockoutArgs {
     bundles?: Record<string, BundleArgs>;
     /**
      * Turns on the trusted session, as the last step. If keys or rules would prevent that, they are listed before the
-     * account is changed, and already by a preview with credentials. Without `secureMode`, it cannot be combined with `addresses`, `backupIpRanges`,
-     * `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy relaxes the policy first.
-     * Removing this argument relaxes the policy at the end of that deployment, so wait for the next deployment to add
-     * rules without a certificate, or keys that never expire. Default: off, and an account whose session was turned on
-     * elsewhere is refused.
+     * account is changed, and already by a preview with credentials. Without `secureMode`, it cannot be combined with
+     * `addresses`, `backupIpRanges`, `keepDefaultRule` or `keepCockpitRule`: remove those in the same change. Destroy
+     * relaxes the policy first. Removing this argument relaxes the policy at the end of that deployment, so wait for
+     * the next deployment to add rules without a certificate, or keys that never expire. Default: off, and an account
+     * whose session was turned on elsewhere is refused.
      */
     trustedSession?: TrustedSessionArgs;
-    /** Makes every access key expire, as `trustedSession` does, but waives no certificate and allows any rule. Default: off. */
+    /**
+     * Makes every access key expire, as `trustedSession` does, but waives no certificate and allows any rule. Default:
+     * off.
+     */
     expiringKeys?: TrustedSessionArgs;
     /**
      * Whether only trusted access keys work: those that expire, and were made in Cockpit after multi-factor sign-in. It

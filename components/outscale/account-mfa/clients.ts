@@ -104,7 +104,10 @@ function issueCertificate(
     return { ...client, ...pair, listCredentials };
 }
 
-/** Resolves `protect`: the identities that no change may lock out. Default: every client, from any address, and `addresses`. */
+/**
+ * Resolves `protect`: the identities that no change may lock out. Default: every client, from any address, and
+ * `addresses`.
+ */
 export function buildProtectedIdentities(
     { protect, addresses, clients: given, keepDefaultRule }: AccountSettings,
     clients: readonly Client[],

@@ -1,4 +1,7 @@
-/** Declares AccountMfa's access keys, and the account's policy for keys: expiry, the trusted session and the secure mode. */
+/**
+ * Declares AccountMfa's access keys, and the account's policy for keys: expiry, the trusted session and the secure
+ * mode.
+ */
 import type * as pulumi from "@pulumi/pulumi";
 import { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { ApiAccessPolicy } from "../../../provider/outscale/classes/api-access-policy";

@@ -19,7 +19,10 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
 
 const POLICY_TYPE = "vault:index/policy:Policy";
 
-/** Maps the name of each deployed policy that is asked for to its name in this run, or to undefined if that is not known. */
+/**
+ * Maps the name of each deployed policy that is asked for to its name in this run, or to undefined if that is not
+ * known.
+ */
 export type FindNames = (names: readonly string[]) => Promise<ReadonlyMap<string, string | undefined>>;
 
 /** Call it in the component's constructor. */

@@ -9,21 +9,13 @@ import { parseValidItems } from "../../engine/declarations";
 import { PortcullisError } from "../../shared/errors";
 import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
-import {
-    findRevivals,
-    refuseExcessiveExtension,
-    refuseRevivalOnAdoption,
-    releaseKey,
-    warnOfRevival,
-} from "./adoption";
+import { refuseExcessiveExtension, refuseRevivalOnAdoption, releaseKey, warnOfRevival } from "./adoption";
 import { checkAccessKey, accessKeySchema, findUnboundedKeyFailures, type AccessKeyInputs } from "./inputs";
 import {
     canRemovePreviousKey,
-    isRotationDue,
     toPreviousKey,
     computeExpirationDate,
     type KeyExpiry,
-    type KeyRotation,
     type PreviousKey,
 } from "./timing";
 import { createVerifiedKey, removePendingKeys } from "./creation";
@@ -35,18 +27,17 @@ import {
     reportRotation,
     trackHandover,
 } from "./handover";
+import { isReplaceable, pickSettings, reconcileKey, setEndAside, shouldRotate, wasEnded } from "./reconcile";
 import { isCreationUnfinished, type AccessKeyState } from "./state";
 import {
     findKeyFailure,
     hasKeyExpired,
-    isKeyValid,
     listUserKeys,
     listKeysIfUserExists,
     refuseIfRootKeysHidden,
     refuseIfProviderKey,
     removeKey,
     updateKey,
-    type KeySettings,
     type OwnedKey,
 } from "./account-keys";
 import { AnswerLost, CACHED, type OutscaleApi } from "../api/client";
@@ -263,68 +254,8 @@ async function advanceKey(
     return rotateKey(toPreviousKey(nextState, inputs.overlap, now));
 }
 
-/** Checks whether somebody else has deactivated the key, or has brought its end forward. It may have leaked. */
-function wasEnded(liveKey: OwnedKey, state: AccessKeyState): boolean {
-    return state.isEnded === true || findRevivals(liveKey, state).length > 0;
-}
-
-/** The holder of an adopted key would not receive a new one. */
-function isReplaceable(key: AccessKeyState, now: Date): boolean {
-    return key.found === undefined && !isKeyValid(key, now);
-}
-
-/** Returns an ended key's state with the declared settings, because an update does not restore them. */
-function setEndAside(
-    state: AccessKeyState,
-    { state: wanted, expirationDate, lifetime }: PlannedInputs<AccessKeyInputs>,
-) {
-    const expiry: PlannedInputs<KeyExpiry> = { expirationDate, lifetime };
-    if (!state.isEnded || wanted !== "ACTIVE" || !isKnown<KeyExpiry>(expiry))
-        return { state, isEndHandled: false };
-    const declared = { ...state, state: wanted, expirationDate: computeExpirationDate(expiry, state.since) };
-    const isEndHandled = findRevivals(state, declared).length > 0;
-    return { state: isEndHandled ? declared : state, isEndHandled };
-}
-
 function findKey(keys: readonly OwnedKey[], accessKeyId: string | undefined): OwnedKey | undefined {
     return keys.find((key) => key.accessKeyId === accessKeyId);
-}
-
-/** Updates the current key to match the inputs. Compares with the live key, because the state may be stale. */
-async function reconcileKey(
-    api: OutscaleApi,
-    liveKey: OwnedKey,
-    state: AccessKeyState,
-    inputs: AccessKeyInputs,
-    now: Date,
-): Promise<AccessKeyState> {
-    const { accessKeyId, secretKey, since, found: originalSettings } = state;
-    const nextState = {
-        ...inputs,
-        accessKeyId,
-        since,
-        ...(secretKey === undefined ? {} : { secretKey }),
-        ...optionalExpiration(computeExpirationDate(inputs, since)),
-        ...(originalSettings === undefined ? {} : { found: originalSettings }),
-    };
-    // The key has expired and is about to be rotated. Skip the update, because the API rejects a date in the past.
-    if (shouldRotate(state, inputs, now) && hasKeyExpired(nextState, now)) {
-        const { expirationDate: _past, ...rest } = nextState;
-        return { ...rest, ...optionalExpiration(liveKey.expirationDate) };
-    }
-    if (hasSameSettings(liveKey, nextState)) return nextState;
-    const revivals = findRevivals(liveKey, nextState);
-    if (inputs.state === "ACTIVE" && revivals.length > 0 && wasEnded(liveKey, state)) {
-        const kept = { ...pickSettings(liveKey), tag: inputs.tag };
-        if (!hasSameSettings(liveKey, kept) && !hasKeyExpired(liveKey, now))
-            await updateKey(api, liveKey, kept, now);
-        return { ...nextState, ...kept, isEnded: true };
-    }
-    if (revivals.includes("state") && liveKey.isTrusted !== true)
-        assertWithoutSecureMode(`reactivate the access key ${accessKeyId}`, await readPolicy(api));
-    await refuseExcessiveExtension(api, liveKey, nextState.expirationDate, now);
-    await updateKey(api, liveKey, nextState, now);
-    return nextState;
 }
 
 /** Removes the previous key if its overlap has ended or the resource is INACTIVE. Returns the key if it must stay. */
@@ -345,14 +276,6 @@ async function removePreviousIfDue(
     }
     await removeKey(api, previous.accessKeyId, userName, now);
     return undefined;
-}
-
-type RotationInputs = KeyExpiry & KeyRotation & Pick<AccessKeyInputs, "state">;
-
-/** Never rotates an inactive key (nobody uses it) or an adopted key (its users would not receive the new key). */
-function shouldRotate(state: AccessKeyState, timing: RotationInputs, now: Date): boolean {
-    const isAdopted = state.found !== undefined;
-    return !isAdopted && timing.state === "ACTIVE" && isRotationDue(timing, state.since, now);
 }
 
 async function adoptKey(
@@ -393,10 +316,6 @@ async function adoptKey(
         throw error;
     }
     return adopted;
-}
-
-function pickSettings({ state, tag, expirationDate }: OwnedKey): KeySettings & { readonly tag: string } {
-    return { state, tag: tag ?? "", ...optionalExpiration(expirationDate) };
 }
 
 function successorFailedError(

@@ -49,11 +49,9 @@ export interface AccessKeyArgs {
     /**
      * The id of an existing key to adopt instead of creating one. Only used at creation. The key's secret stays
      * unknown, and the key is never rotated. Removing or destroying the resource deactivates the key, unless Pulumi
-     * itself uses it. It does not delete the key, and never postpones or clears its date. Creation
+     * itself uses it. It does not delete the key, and only Pulumi's own gets a later original date back. Creation
      * fails (`AmbiguousMatch`) if the user has no such key, or if adoption would reactivate the key or remove its
-     * expiration date: declare the key as it is, and change it in a later deployment. If the key is deactivated or its
-     * expiration is brought forward outside Pulumi, an update that would undo that change fails until you run a
-     * refresh.
+     * expiration date: declare the key as it is, and change it in a later deployment.
      */
     adoptId?: pulumi.Input<string>;
     /** Client certificates to present if the access rules reject the configured identity. Default: none. */
@@ -68,7 +66,8 @@ export interface AccessKeyArgs {
  * A rotation creates a new key and makes a test call with it. If the call fails (`ProofFailed`), the old key is
  * unchanged; otherwise it keeps working for the `overlap`. Every change includes the expiration date, because the API
  * would otherwise make the key permanent. The key that the provider itself uses is never deactivated or deleted
- * (`Lockout`).
+ * (`Lockout`). A key that somebody else has deactivated or shortened stays so. Once it no longer works, an update replaces
+ * it, unless it is adopted. In the secure mode, only a trusted key can be declared, with `adoptId`.
  *
  * The resource's id remains that of its first key; `accessKeyId` is the current one.
  */

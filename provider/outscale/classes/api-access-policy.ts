@@ -10,15 +10,20 @@ export interface ApiAccessPolicyArgs {
     maxAccessKeyExpiration?: pulumi.Input<string>;
     /**
      * Whether to require a trusted session, in which only calls that manage keys, rules, CAs and the policy need a
-     * client certificate. Requires `maxAccessKeyExpiration`. Default: true with `secureMode`, otherwise as the account has it.
+     * client certificate. Requires `maxAccessKeyExpiration`. Default: true with `secureMode`, otherwise as the account
+     * has it.
      */
     requireTrustedEnv?: pulumi.Input<boolean>;
     /**
      * Whether only trusted access keys work: those that expire, and were made in Cockpit after multi-factor sign-in.
-     * Cockpit then requires that sign-in from every user. Requires `maxAccessKeyExpiration`. Default: as the account has it.
+     * Cockpit then requires that sign-in from every user. Requires `maxAccessKeyExpiration`. Default: as the account
+     * has it.
      */
     secureMode?: pulumi.Input<boolean>;
-    /** Confirms that `secureMode` ends Pulumi's own key, or one of the stack. The refusal prints the value. Default: none. */
+    /**
+     * Confirms that `secureMode` ends Pulumi's own key, or one of the stack. The refusal prints the value. Default:
+     * none.
+     */
     allowLockout?: pulumi.Input<string>;
     /**
      * Whether to only loosen the account's policy, and never tighten it. Destroy then changes nothing. Use this before
@@ -43,14 +48,14 @@ export interface ApiAccessPolicyArgs {
 }
 
 /**
- * The API access policy of an OUTSCALE account; each account has one. A setting that the program never mentions stays as it
- * is. One that you take out of the program gets its original value, unless that is stricter.
+ * The API access policy of an OUTSCALE account; each account has one. A setting that the program never mentions stays
+ * as it is. One that you take out of the program gets its original value, unless that is stricter.
  *
  * A stricter policy has preconditions. Every key of root and of every EIM user must expire within the maximum lifetime.
- * The provider's own key must stay valid for at least 7 more days. For a trusted session without the secure mode, every access rule must also
- * name a CA, and a call with the client certificate must succeed. If a precondition fails, nothing is changed, and a
- * `Lockout` error lists every blocking key and rule. Destroying the resource restores the original value of each
- * setting, unless somebody else has changed that setting since.
+ * The provider's own key must stay valid for at least 7 more days. For a trusted session without the secure mode, every
+ * access rule must also name a CA, and a call with the client certificate must succeed. If a precondition fails,
+ * nothing is changed, and a `Lockout` error lists every blocking key and rule. Destroying the resource restores the
+ * original value of each setting, unless somebody else has changed that setting since.
  */
 export class ApiAccessPolicy extends DynamicResource {
     /** The account's maximum key lifetime, if any. If `onlyRelax` left a looser one, the declared value. */

@@ -16,7 +16,8 @@ export interface KeyAuditArgs {
      * Once less than a third of a duration remains, the next `pulumi up` renews it. A key's state and tag are not
      * changed. Fails (`AmbiguousMatch`) if the key does not exist, or has already expired: expired keys are never
      * extended. A key that you remove from this map keeps its date. So it does when the resource is removed or
-     * destroyed, unless its original date was earlier. Nothing extends it then, and a warning names it.
+     * destroyed, unless its original date was earlier, or Pulumi itself uses it. Nothing extends it then, and a warning
+     * names it.
      */
     expire?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**

@@ -1,4 +1,4 @@
-/** Finds the address from which OUTSCALE sees this run's calls, in the account's API log (docs/adr/0023). */
+/** Finds the address from which OUTSCALE sees this run's calls, in the account's API log (docs/adr/0114). */
 import { ignoreIf, PortcullisError } from "../../shared/errors";
 import { isRange } from "../../shared/ranges";
 import { isPermissionDenied } from "../api/errors";

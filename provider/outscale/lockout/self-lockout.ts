@@ -1,8 +1,8 @@
 /**
  * Keeps a change to an API access rule from locking out Pulumi, which does not know its own source address. A risky
  * change gets a trial: it is applied, tested with a call, and undone if the call is refused. During the trial, a
- * temporary rule admits a "rescue" certificate, so that undoing always works. Without certificates nothing could undo
- * it, so the account's log tells the address (docs/adr/0023).
+ * temporary rule admits a "rescue" certificate, so that undoing always works (docs/adr/0023). Without certificates
+ * nothing could undo it, so the account's log tells the address (docs/adr/0114).
  */
 import { createAuthorityCertificate } from "../../pki/x509/certificates";
 import { issueClientCertificate } from "../../pki/issue";

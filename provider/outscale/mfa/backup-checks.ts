@@ -1,4 +1,7 @@
-/** Checks a change of `backupIpRanges`, the way back, and of `addresses`. Both admit an access key without a certificate. */
+/**
+ * Checks a change of `backupIpRanges`, the way back, and of `addresses`. Both admit an access key without a
+ * certificate.
+ */
 import { z } from "zod";
 import type { CheckFailure } from "../../engine/resource";
 import { formatField } from "../../shared/access/table";

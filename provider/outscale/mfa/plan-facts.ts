@@ -30,6 +30,7 @@ import { addStackCertificates } from "../binding/stack-records";
 import { fingerprintSha1 } from "../../pki/x509/pem";
 import { warnOfRemovedCalls } from "../ca/ca";
 import type { ModeReview } from "../policy/secure-mode";
+import type { Policy } from "../policy/trusted-session";
 import { reviewPlannedMode } from "./planned-mode";
 import { listNamedCas, readCas, readCasIfOffered, readRules } from "../rule/rule-calls";
 import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
@@ -109,15 +110,7 @@ export async function gatherFacts(
     const lastRules = toCertificateRules(last?.rules);
     const isNarrowedUnasked = hints.onlyClients === undefined && (plan.stored?.onlyClients ?? null) === null;
     const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
-    // The session of an ApiAccessPolicy beside the component outlasts the update too.
-    const hasSession =
-        hints.hasSession === true || (live?.policy?.requireTrustedEnv === true && !hints.hadSession);
     const { isWithoutCertificates = false, secureMode = live?.policy?.secureMode } = hints;
-    const notes = [
-        formatOperatorNote(checked, now) ?? [],
-        hasSession && !isWithoutCertificates ? SESSION_FOOTNOTE : [],
-        secureMode === true ? "In the secure mode, only trusted access keys work." : [],
-    ].flat();
     const isTurningOn = hints.secureMode !== true || live?.policy?.secureMode !== true;
     const online = live && { ...context, client: live.api };
     return {
@@ -150,9 +143,26 @@ export async function gatherFacts(
             ...(isNarrowedUnasked ? findUnlistedNames(certificates, lastRules, checked.protect, now) : []),
         ],
         account: describeAccount(context),
-        footnote: notes.length === 0 ? undefined : notes.join("\n"),
+        footnote: buildFootnote(plan, live?.policy, now),
         now,
     };
+}
+
+function buildFootnote(
+    { hints, checked }: DeclaredPlan,
+    live: Policy | undefined,
+    now: Date,
+): string | undefined {
+    // The session of an ApiAccessPolicy beside the component outlasts the update too.
+    const hasSession = hints.hasSession === true || (live?.requireTrustedEnv === true && !hints.hadSession);
+    const notes = [
+        formatOperatorNote(checked, now) ?? [],
+        hasSession && hints.isWithoutCertificates !== true ? SESSION_FOOTNOTE : [],
+        (hints.secureMode ?? live?.secureMode) === true
+            ? "In the secure mode, only trusted access keys work."
+            : [],
+    ].flat();
+    return notes.length === 0 ? undefined : notes.join("\n");
 }
 
 function isLeftAlone(rule: ApiRule, { defaultRules, knownRules }: PlanHints, ownIds: Set<string>): boolean {

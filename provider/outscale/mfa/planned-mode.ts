@@ -9,7 +9,13 @@ import { readPlannedRules } from "../plan/planned-rules";
 import { assertWithoutSecureMode } from "../policy/limits";
 import { listStackKeys, reviewSecureMode, UNREAD_KEYS, type ModeReview } from "../policy/secure-mode";
 import type { LiveAccount } from "./access-change";
-import type { DeclaredPlan } from "./plan-facts";
+import type { PlanHints } from "./hints";
+
+interface DeclaredPlan {
+    readonly component: string;
+    readonly hints: PlanHints;
+    readonly checked: { readonly rules: unknown };
+}
 
 /** Both `live` and `context` are undefined in a preview that cannot read the account. */
 export async function reviewPlannedMode(

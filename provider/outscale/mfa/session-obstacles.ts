@@ -21,7 +21,10 @@ const listRemedies = (argument: string) => ({
     rules: `Delete each such rule, or add a CA to it, before you set ${quoteArgument("trustedSession")}. If the program manages it, deploy that change first.`,
 });
 
-/** Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone, if they must name a CA. */
+/**
+ * Returns the obstacles, each kind followed by its remedy. `otherRules` are those that the component leaves alone, if
+ * they must name a CA.
+ */
 export async function findSessionObstacles(
     session: SessionHints,
     otherRules: readonly ApiRule[] | undefined,

@@ -21,7 +21,7 @@ import { CACHED, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, notRestoredError } from "../lockout/deletion";
 import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockout/fallback-certificates";
 import { limitSchema, NO_LIMIT, toMaxExpirationDuration, toMaxExpirationSeconds } from "./inputs";
-import { certificateFields, clientCertificateSchema, type CertificateInputs } from "../schemas";
+import { certificateFields, clientCertificateSchema } from "../schemas";
 import type { Takeover } from "../takeover";
 import {
     describeBlockingKey,
@@ -101,11 +101,9 @@ export const apiAccessPolicy: ResourceType<ApiAccessPolicyInputs, ApiAccessPolic
             (isOn && onlyRelax === true)
         )
             return result;
-        const certificates = [{ clientCertificates, plan }].filter((each) =>
-            isKnown<CertificateInputs>(each),
-        );
+        const own = z.object(certificateFields).safeParse({ clientCertificates, plan }).data;
         const review = await runIfOnline(context, async (online) => {
-            const client = getResourceApi(online, ...certificates);
+            const client = getResourceApi(online, ...(own ? [own] : []));
             const live = await readPolicyForPlan(client, context.declared.isDeployment);
             if (live === undefined) return undefined;
             const isLeftAlone = secureMode === undefined && lastInputs.secureMode !== true;

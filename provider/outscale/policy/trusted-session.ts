@@ -119,7 +119,10 @@ export function combineLoosest(left: Policy, right: Policy): Policy {
     };
 }
 
-/** Returns `live` with the `original` value of each setting that is still as `applied`. It never turns the secure mode on. */
+/**
+ * Returns `live` with the `original` value of each setting that is still as `applied`. It never turns the secure mode
+ * on.
+ */
 export function undoPolicy(original: Policy, applied: Policy, live: Policy): Policy {
     const undo = <Key extends keyof Policy>(key: Key) => (live[key] === applied[key] ? original : live)[key];
     const undone = {

@@ -98,7 +98,7 @@ function createEditor(
             return withProfile(file, nestKeys(replaceKeys(current, last, next)));
         },
         withOriginal(raw) {
-            // With a second mark, octl would pick an account at random.
+            // With a second mark, OUTSCALE's Go SDK refuses the file, and older releases pick an account at random.
             const originals = displaced ?? omitKeys(found, new Set(hasMark(file) ? ["default"] : []));
             const restored = nestKeys(new Map([...originals, ...others]));
             const isOriginal = hashProfile(restored) === hashProfile(nestKeys(found));

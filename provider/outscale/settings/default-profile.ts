@@ -17,7 +17,7 @@ export class AmbiguousProfile extends PortcullisError {
         const example = names.find((name) => /^\w[\w.-]*$/.test(name)) ?? "<name>";
         const conflict =
             names.length > 1
-                ? `${path} marks ${marked} as octl's default, and octl picks one of them at random`
+                ? `${path} marks ${marked} as octl's default, and only one can be`
                 : `octl uses the profile ${marked} of ${path}, and older tools use the profile "default"`;
         super({
             code: "InvalidConfiguration",

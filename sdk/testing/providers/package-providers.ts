@@ -29,7 +29,7 @@ export class PackageProviders {
 
     constructor(
         private readonly before: StackState,
-        private readonly caller: Pick<MockOptions, "sourceAddress" | "clientCertificate">,
+        private readonly caller: Pick<MockOptions, "sourceAddress" | "clientCertificate" | "trustedKey">,
         private readonly isPreview: boolean,
         /** The types that run unadapted and with real key files, each with its client. For this package's own tests. */
         private readonly realTypes: ReadonlyMap<TypeToken, unknown> = new Map(),
@@ -121,11 +121,7 @@ export class PackageProviders {
         getRunState({ declared }).stackState = Promise.resolve(exportResources(this.before.resources));
         const started = {
             declared,
-            account: openAccount(
-                this.before.accounts.get(name),
-                this.caller.sourceAddress,
-                this.caller.clientCertificate,
-            ),
+            account: openAccount(this.before.accounts.get(name), this.caller),
         };
         this.#processes.set(name, started);
         return started;

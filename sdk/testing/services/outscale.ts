@@ -16,17 +16,27 @@ export interface EmulatedAccount {
     readonly snapshot: () => AccountState;
 }
 
+interface Caller {
+    readonly sourceAddress?: string;
+    readonly clientCertificate?: ClientCertificate;
+    readonly trustedKey?: boolean;
+}
+
 /** An address for documentation (RFC 5737), which no real rule names. */
 const DEFAULT_SOURCE_ADDRESS = "203.0.113.9";
 
 /** Opens a copy of an account, or a new account with OUTSCALE's default rules. */
 export function openAccount(
     state: AccountState | undefined,
-    sourceAddress = DEFAULT_SOURCE_ADDRESS,
-    ownCertificate?: ClientCertificate,
+    { sourceAddress = DEFAULT_SOURCE_ADDRESS, clientCertificate, trustedKey = false }: Caller,
 ): EmulatedAccount {
     const account = new OutscaleAccount();
     if (state !== undefined) account.restore(state);
+    else if (trustedKey) {
+        const seeded = account.snapshot();
+        const trusted = { IsFromCockpit: true, ExpirationDate: account.now() + 30 * 86_400_000 };
+        account.restore({ ...seeded, keys: seeded.keys.map((key) => ({ ...key, ...trusted })) });
+    }
     const transport: Transport = {
         send({ call, body, headers }, { certificate }) {
             const response = account.execute(call, JSON.parse(body), {
@@ -41,7 +51,7 @@ export function openAccount(
     const secretKey = account.findSecretKey(accessKey) ?? "";
     const settings = { accessKey, secretKey, region, endpoint: "https://outscale.invalid/api/v1" };
     const api = createOutscaleApi(
-        { ...settings, ...(ownCertificate && { certificate: ownCertificate }) },
+        { ...settings, ...(clientCertificate && { certificate: clientCertificate }) },
         { transport, sleep: () => Promise.resolve() },
     );
     return { api, snapshot: () => account.snapshot() };

@@ -1,4 +1,6 @@
-/** One life on the real engine, from README's program to an account without certificates. The emulator says who gets in. */
+/**
+ * One life on the real engine, from README's program to an account without certificates. The emulator says who gets in.
+ */
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { decodeCertificatePem } from "../../../provider/pki/x509/pem";
@@ -37,9 +39,15 @@ describe("an account that leaves its certificates", function () {
 
     /** After every call of the update, Pulumi gets in, and nobody does who gets in neither before nor after it. */
     async function deploy(args: AccountMfaArgs, expected: readonly string[]): Promise<string> {
-        const [allowed, seen] = [[...listAdmitted(), ...expected], new Array<string[]>()];
+        const allowed = [...listAdmitted(), ...expected].flatMap((caller) => [
+            caller,
+            `${caller} with a certificate`,
+        ]);
+        const seen: string[][] = [];
         const { faults } = deployment.emulator;
-        faults.onCall = ({ phase }) => void (phase === "after" && seen.push(listAdmitted()));
+        faults.onCall = ({ phase }) => {
+            if (phase === "after") seen.push(listAdmitted());
+        };
         const { stdout } = await deployment.stack.up({ program: toProgram(args), outputs: false });
         faults.onCall = undefined;
         assert.deepEqual(listAdmitted(), expected);

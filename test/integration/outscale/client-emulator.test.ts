@@ -75,12 +75,15 @@ describe("the OUTSCALE client and the emulator", () => {
         assert.deepEqual(rule, { ...id, ...criteria });
         await api.call("UpdateApiAccessRule", { ...id, ...criteria, Cns: [] });
         const rules = await api.call("ReadApiAccessRules", { Filters: { CaIds: [Ca.CaId] } });
-        assert.deepEqual(rules, { ApiAccessRules: [{ ...rule, Cns: [] }] });
+        assert.deepEqual(rules.ApiAccessRules, [{ ...rule, Cns: [] }]);
         await api.call("DeleteApiAccessRule", id);
         await api.call("DeleteCa", { CaId: Ca.CaId });
 
         const { ApiAccessPolicy: policy } = await api.call("ReadApiAccessPolicy", {});
-        const { ApiAccessPolicy: same } = await api.call("UpdateApiAccessPolicy", policy);
+        const { ApiAccessPolicy: same } = await api.call("UpdateApiAccessPolicy", {
+            ...policy,
+            RequireTrustedEnvSecureMode: false,
+        });
         assert.deepEqual(same, policy);
 
         emulator.account.execute("CreateUser", { UserName: "eve" }, { sourceAddress: "192.0.2.1" });

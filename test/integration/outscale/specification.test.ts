@@ -1,4 +1,7 @@
-/** The client and the emulator against the specification in the newest release of OUTSCALE's Go SDK, which no version pins. */
+/**
+ * The client and the emulator against the specification in the newest release of OUTSCALE's Go SDK, which no version
+ * pins.
+ */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +14,7 @@ import { requestSchemas } from "../../../emulators/outscale/requests";
 import { responseSchemas } from "../../../provider/outscale/api/calls";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { currentAuthority } from "../../support/pki/certificates";
-import { foundOrSkip } from "../../support/shared/skips";
+import { foundOrSkip } from "../../support/shared/skip";
 
 interface Schema {
     readonly $ref?: string;

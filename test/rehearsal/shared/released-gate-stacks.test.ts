@@ -24,7 +24,7 @@ import {
 import { isLastRelease, releaseOf, releasesWith } from "../../support/shared/releases/releases";
 import type { StackWithHome } from "../../support/shared/releases/stack-record";
 import { assertFinishes, UNFINISHED_STACK } from "../../support/shared/releases/unfinished-stack";
-import { forceDestroy } from "../../support/shared/releases/upgrade";
+import { assertRefreshFindsNothing, forceDestroy } from "../../support/shared/releases/upgrade";
 import { failureOf } from "../../support/shared/secrets";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -100,6 +100,13 @@ describe("the gates of an earlier release", function () {
                     assertUnchanged(await stack.preview({ diff: true }));
                     await assertRefusesLockouts(recorded, { stack, home });
                     await forceDestroy(stack);
+                });
+            });
+
+            it(`have nothing for a refresh to find after an update: ${recorded.name} of ${release.name}`, async function () {
+                await withGateStack(this, recorded, async ({ stack }) => {
+                    await stack.up({ outputs: false });
+                    await assertRefreshFindsNothing(stack);
                 });
             });
         }

@@ -20,6 +20,7 @@ import { certified, makeTiers } from "../../support/pki/tiers";
 import { changesOf, OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { installRelease, type ReleasedPackage } from "../../support/shared/releases/released-package";
+import { assertRefreshFindsNothing } from "../../support/shared/releases/upgrade";
 import { foundOrSkip, type Skippable } from "../../support/shared/skip";
 import { CLUSTER, clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
@@ -153,6 +154,7 @@ describe("a Vault stack of a release", function () {
             { create: 2 },
             "only its root's record and its anchor are new",
         );
+        await assertRefreshFindsNothing(stack);
 
         const lists: Record<string, string> = {};
         for (const name of ["root", "intermediate"]) {
@@ -205,6 +207,7 @@ describe("a Vault stack of a release", function () {
         const upgraded = (await stack.up()).outputs;
         for (const name of ["request", "issued", "certManagerRoleId", "certManagerAccessor", "drillToken"])
             assert.equal(outputOf(upgraded, name), outputOf(outputs, name), name);
+        await assertRefreshFindsNothing(stack);
         const client = await new VaultApi(vault.server.url, vault.token).signIn(
             outputOf(outputs, "certManagerRoleId"),
             outputOf(outputs, "certManagerToken"),

@@ -16,6 +16,7 @@ import { listBlocks, MANUAL, runSource } from "../../support/shared/pages";
 import { createExampleFiles, EXAMPLE_CONFIG } from "../../support/shared/releases/vault-example";
 import { CONFIG, loadExample, RUNNER } from "../components/outscale/account-mfa/production-fixture";
 import { loadReferenceProgram } from "./testing/reference-programs";
+import { OUTSIDE } from "../../support/outscale/outscale";
 
 const LIMIT = 120_000;
 const HSM_PAGE = "docs/start/cloudhsm.md";
@@ -63,7 +64,18 @@ test.each(PROGRAMS)(
     async (_title, source) => {
         // The page asks for the reader's own address.
         const program = load(source.replace("platform@example.org", "platform@example-corp.fr"));
-        expect(await listWarnings(program, { config: { backupAddress: "192.0.2.10/32" } })).toEqual([]);
+        const config = {
+            backupAddress: "192.0.2.10/32",
+            officeAddress: "192.0.2.10/32",
+            runnerAddress: OUTSIDE,
+        };
+        expect(
+            await listWarnings(program, {
+                config,
+                sourceAddress: OUTSIDE,
+                trustedKey: source.includes("secureMode"),
+            }),
+        ).toEqual([]);
     },
     LIMIT,
 );

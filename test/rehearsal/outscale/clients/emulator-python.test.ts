@@ -119,7 +119,11 @@ describe("osc-sdk-python against the emulator", () => {
             if (ApiAccessRuleId === created["ApiAccessRuleId"]) continue;
             assert.equal(await secure.outcome("DeleteApiAccessRule", { ApiAccessRuleId }), "200");
         }
-        const policy = { MaxAccessKeyExpirationSeconds: 3_153_600_000, RequireTrustedEnv: true };
+        const policy = {
+            MaxAccessKeyExpirationSeconds: 3_153_600_000,
+            RequireTrustedEnv: true,
+            RequireTrustedEnvSecureMode: false,
+        };
         assert.equal(await secure.outcome("UpdateApiAccessPolicy", policy), "400/4118");
         const key = { AccessKeyId: account.accessKey, ExpirationDate: "2063-04-05" };
         const updated = await secure.part("UpdateAccessKey", key, "AccessKey");

@@ -95,7 +95,11 @@ describe("clients configured by SdkProfile", function () {
 
     async function openTrustedSession(): Promise<void> {
         await operator("UpdateAccessKey", { AccessKeyId: account.accessKey, ExpirationDate: "2063-04-05" });
-        const policy = { MaxAccessKeyExpirationSeconds: 3_153_600_000, RequireTrustedEnv: true };
+        const policy = {
+            MaxAccessKeyExpirationSeconds: 3_153_600_000,
+            RequireTrustedEnv: true,
+            RequireTrustedEnvSecureMode: false,
+        };
         await operator("UpdateApiAccessPolicy", policy);
     }
 

@@ -140,7 +140,11 @@ for (const [name, setUp] of CLIENTS) {
                 assert.equal(await outcome("secure", "DeleteApiAccessRule", its), "200");
             }
 
-            const policy = { MaxAccessKeyExpirationSeconds: 3_153_600_000, RequireTrustedEnv: true };
+            const policy = {
+                MaxAccessKeyExpirationSeconds: 3_153_600_000,
+                RequireTrustedEnv: true,
+                RequireTrustedEnvSecureMode: false,
+            };
             assert.equal(await outcome("secure", "UpdateApiAccessPolicy", policy), "400/4118");
             const key = {
                 AccessKeyId: emulator.accessKey,

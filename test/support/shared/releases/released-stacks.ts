@@ -162,13 +162,13 @@ export function assertNarrows(title: string, args: AccountMfaArgs): Promise<void
         const rules = account.rules().filter(({ CaIds }) => CaIds.length > 0);
         assert.deepEqual(
             rules.map(({ Cns }) => Cns.toSorted()),
-            cas.map(() => Object.keys(args.clients).sort()),
+            cas.map(() => Object.keys(args.clients ?? {}).sort()),
         );
         assert.deepEqual([account.cas(), await stack.outputs()], [cas, outputs]);
         assert.deepEqual(await listRefused(deployment, outputs), []);
         const state = JSON.stringify(await stack.exportState({ showSecrets: true }));
         // The release chose the first client.
-        assert.match(state, new RegExp(`operator\\\\?":\\\\?"${String(Object.keys(args.clients)[0])}`));
+        assert.match(state, new RegExp(`operator\\\\?":\\\\?"${String(Object.keys(args.clients ?? {})[0])}`));
         await stack.preview({ expectNoChanges: true });
     });
 }

@@ -10,7 +10,7 @@ import type { Skippable } from "../skip";
 import { buildProgram, withGateStack, withServers, type GateStack } from "./gate-stacks";
 import type { Release } from "./releases";
 import { writeStackRecord } from "./stack-record";
-import { listChanges } from "./upgrade";
+import { assertRefreshFindsNothing, listChanges } from "./upgrade";
 
 export const UNFINISHED_STACK = "stacks/unfinished";
 
@@ -79,5 +79,6 @@ export function assertFinishes(test: Skippable, release: Release): Promise<void>
         const preview = await stack.preview({ diff: true });
         assert.deepEqual(changesOf(preview), {}, preview.stdout);
         assert.doesNotMatch(preview.stdout, /Who gets in|did not finish/i);
+        await assertRefreshFindsNothing(stack);
     });
 }

@@ -9,6 +9,7 @@ import {
 import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { AccountMfa, outscale } from "../../../../sdk";
 import { ACCOUNT } from "../../../support/outscale/account-program";
+import { setModeInCockpit } from "../../../support/outscale/cockpit";
 import { OUTSIDE } from "../../../support/outscale/outscale";
 import { refusal, StagedAccount } from "../../../support/outscale/staged-account";
 import { runChecks } from "../../../support/status/findings";
@@ -101,12 +102,36 @@ test("a trusted session that was turned on by hand, with or without a declared p
     for (const state of [resources, refresh(/^policy$/)]) {
         expect(await check(state)).toMatchObject({
             ...attention(/turned on: an access key alone works/),
-            remedy: expect.stringContaining("`RequireTrustedEnv` false"),
+            remedy: expect.stringContaining("`RequireTrustedEnv` and `RequireTrustedEnvSecureMode` false"),
         });
     }
 });
 
+test("a secure mode that was turned on by hand", async () => {
+    const keys = deployed.keys.map((key) => ({
+        ...key,
+        IsFromCockpit: true,
+        ExpirationDate: key.ExpirationDate ?? Date.now() + 86_400_000,
+    }));
+    account.restore({ ...deployed, keys });
+    setModeInCockpit(account, true);
+    expect(await check()).toMatchObject({
+        ...attention(/The secure mode was turned on/),
+        remedy: expect.stringContaining("`secureMode: false`"),
+    });
+});
+
+test("the day on which the calls for CAs are gone", async () => {
+    account.assumptions.removed = "calls";
+    const finding = await check().finally(() => (account.assumptions.removed = "nothing"));
+    expect(finding).toMatchObject({
+        ...attention(/^The CAs cannot be compared/),
+        remedy: expect.stringContaining("#leave-certificates"),
+    });
+});
+
 test.each([
+    [{ secureMode: true, requireTrustedEnv: true }, /secure mode was turned off/],
     [{ requireTrustedEnv: true }, /trusted session was turned off/],
     [{ maxAccessKeyExpiration: "90d" }, /maximum lifetime of access keys was changed/],
 ])("a policy that no longer has %j", async (inputs, text) => {

@@ -31,7 +31,7 @@ describe("access keys", () => {
             Tag: "ci",
         });
         const { SecretKey, ...shown } = created;
-        expect(keys({ Tag: "ci" })).toEqual([shown]);
+        expect(keys({ Tag: "ci" })).toEqual([{ ...shown, Trusted: false }]);
         expect(JSON.stringify(keys())).not.toContain(text(SecretKey));
     });
 

@@ -21,7 +21,11 @@ function setPolicy(seconds: number, trusted: boolean, caller = {}): string {
     return outcome(
         bench.call(
             "UpdateApiAccessPolicy",
-            { MaxAccessKeyExpirationSeconds: seconds, RequireTrustedEnv: trusted },
+            {
+                MaxAccessKeyExpirationSeconds: seconds,
+                RequireTrustedEnv: trusted,
+                RequireTrustedEnvSecureMode: false,
+            },
             { ...WORLD, ...caller },
         ),
     );
@@ -40,6 +44,7 @@ describe("the policy", () => {
         expect(bench.part("ReadApiAccessPolicy", {}, "ApiAccessPolicy")).toEqual({
             MaxAccessKeyExpirationSeconds: 0,
             RequireTrustedEnv: false,
+            RequireTrustedEnvSecureMode: false,
         });
     });
 
@@ -50,7 +55,8 @@ describe("the policy", () => {
         [{ MaxAccessKeyExpirationSeconds: 1.5, RequireTrustedEnv: false }, "400/4110"],
         [{ MaxAccessKeyExpirationSeconds: -1, RequireTrustedEnv: false }, "400/4047"],
         [{ MaxAccessKeyExpirationSeconds: 3_153_600_001, RequireTrustedEnv: false }, "400/4047"],
-    ])("refuses %j", (request, expected) => {
+    ])("refuses %j", (settings, expected) => {
+        const request = { ...settings, RequireTrustedEnvSecureMode: false };
         expect(outcome(bench.call("UpdateApiAccessPolicy", request))).toBe(expected);
     });
 

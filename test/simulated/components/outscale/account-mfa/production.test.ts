@@ -248,11 +248,11 @@ describe("a preview in which the stack has no key for Pulumi", () => {
     });
 
     test.each<[string, AccountMfaArgs["clients"]]>([
-        ["HTTP 401", {}],
-        ["The rule was restored", { ada: request("ada") }],
+        ["no client", {}],
+        ["only a request", { ada: request("ada") }],
     ])(
-        "is followed by an update that fails with %s away from the backup address, and keeps the old access",
-        async (message, clients) => {
+        "with %s is followed by an update that fails away from the backup address, and keeps the old access",
+        async (_what, clients) => {
             const backupIpRanges = [`${BACKUP}/32`];
             const stack = new ProductionStack();
             const program = (args: AccountMfaArgs["clients"], allowLockout?: string) => () => {
@@ -263,7 +263,9 @@ describe("a preview in which the stack has no key for Pulumi", () => {
             const certificate = stack.readCertificate("ci");
             const [, token] =
                 /allowLockout: "(.+?)"/.exec(String((await stack.up(program(clients))).error)) ?? [];
-            expect(String((await stack.up(program(clients, token))).error)).toContain(message);
+            expect(String((await stack.up(program(clients, token))).error)).toContain(
+                "The rule was restored",
+            );
             expect(stack.admits(certificate)).toBe(true);
             await stack.deploy(program({ bob: EC }, token));
             expect([certificate, stack.readCertificate("bob")].map((pem) => stack.admits(pem))).toEqual([

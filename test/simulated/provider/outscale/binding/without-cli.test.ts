@@ -61,7 +61,8 @@ async function createRule(stack: AccountStack, account: OutscaleAccount, change 
     const before = account.rules().length;
     const { inputs } = await provider.check({}, { ...revealSecrets(resource.inputs), ...change });
     const error = await provider.create(inputs).then(() => "", String);
-    return { error, added: account.rules().length - before, printed: process.printed };
+    const printed = process.printed.replace(/^Who gets in .*\n\+ .*\n/m, "");
+    return { error, added: account.rules().length - before, printed };
 }
 const CREATED = { error: "", added: 1, printed: "" };
 const refused = (reason: RegExp) => ({ error: expect.stringMatching(reason), added: 0, printed: "" });

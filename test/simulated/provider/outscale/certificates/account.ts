@@ -38,11 +38,10 @@ export class Account extends SimulatedStack {
 
     declare(change: Change = {}) {
         return (): object => {
-            // An undefined argument is one that is left out.
             const { certificates, validCertificates } = new AccountMfa("account", {
                 ...this.#args,
                 ...change,
-            } as AccountMfaArgs);
+            });
             return { certificates, validCertificates };
         };
     }

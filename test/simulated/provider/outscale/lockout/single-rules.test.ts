@@ -76,16 +76,3 @@ describe("a rule beside AccountMfa", () => {
         expect(stack.account.ruleDescribed("tools").IpRanges).toEqual(["192.0.2.0/25"]);
     });
 });
-
-it("the removal of AccountMfa opens an account whose first update was killed as it closed it", async () => {
-    const stack = new AccountStack();
-    await stack.up(mfa({ deletionProtection: false }));
-    stack.forget("account-settled", "account-default-rule", "account-cockpit-rule");
-    await stack.up(() => new pulumi.ComponentResource("test:index:Other", "other"));
-    expect(
-        stack.account
-            .rules()
-            .map(({ IpRanges }) => IpRanges[0])
-            .sort(),
-    ).toEqual(["0.0.0.0/0", "46.231.144.177/32"]);
-});

@@ -31,7 +31,7 @@ test("a trusted session that was turned on by hand is refused, until it is off",
     setByHand(stack, 30, true);
     expect(worksAlone(stack)).toBe(true);
     expect(await stack.expectEarlyRefusal(closed())).toMatch(
-        /does not declare, so an access key alone works[^]*`RequireTrustedEnv` false and `MaxAccessKeyExpirationSeconds` 2592000/,
+        /does not declare, so an access key alone works[^]*`RequireTrustedEnvSecureMode` false, and `MaxAccessKeyExpirationSeconds` 2592000/,
     );
     setByHand(stack, 30, false);
     await stack.up(closed());

@@ -25,7 +25,9 @@ const listAdmitted = ({ account }: AccountStack) =>
 const listCaCalls = ({ calls }: AccountStack) => calls.filter((call) => /Cas?$/.test(call));
 
 describe("an account without certificates", () => {
-    afterEach(() => void delete process.env.PORTCULLIS_SOURCE_ADDRESS);
+    afterEach(() => {
+        delete process.env.PORTCULLIS_SOURCE_ADDRESS;
+    });
 
     it("is closed to other addresses, stays so and is given back, without a call for CAs", async () => {
         const stack = new AccountStack();

@@ -10,6 +10,7 @@ const key = (changes: Partial<KeyReport> = {}): KeyReport => ({
     state: "ACTIVE",
     tag: null,
     expiresAt: null,
+    isTrusted: false,
     isUsable: true,
     isLastUsable: false,
     isCalling: false,
@@ -61,6 +62,7 @@ test("the whole of it", () => {
             policy: {
                 maxAccessKeyExpirationSeconds: 0,
                 requireTrustedEnv: false,
+                secureMode: false,
                 blockers: ["The rule is open."],
                 losses: [{ identity: "ada", effect: "lockedOut" }],
             },
@@ -189,10 +191,24 @@ test.each<[Partial<KeyReport>, string, string]>([
     expect([lineOf(text, "AK1"), lineOf(text, "key AK1")]).toEqual([shown, lost]);
 });
 
+test("the secure mode is named", () => {
+    const policy = {
+        maxAccessKeyExpirationSeconds: 3600,
+        requireTrustedEnv: true,
+        secureMode: true,
+        blockers: [],
+        losses: [],
+    };
+    expect(renderReport(report({ policy }))).toMatch(
+        /secure mode: only access keys work that were made in Cockpit/,
+    );
+});
+
 test("a trusted session that is on, and what contradicts it", () => {
     const policy = {
         maxAccessKeyExpirationSeconds: 3600,
         requireTrustedEnv: true,
+        secureMode: false,
         blockers: ["A rule is open."],
         losses: [],
     };
@@ -227,6 +243,7 @@ describe("of a large account", () => {
         policy: {
             maxAccessKeyExpirationSeconds: 0,
             requireTrustedEnv: false,
+            secureMode: false,
             blockers: numbers.map((index) => `Rule ${index} is open.`),
             losses: [],
         },

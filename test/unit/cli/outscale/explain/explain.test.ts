@@ -173,6 +173,7 @@ test("the whole report, as --json prints it: its properties are contract", () =>
                 isUsable: true,
                 isLastUsable: true,
                 isCalling: true,
+                isTrusted: false,
             },
         ],
         policy: {
@@ -184,6 +185,7 @@ test("the whole report, as --json prints it: its properties are contract", () =>
                 "The access key AK1 of the root user never expires.",
             ],
             losses: [{ identity: "office", effect: "lockedOut" }],
+            secureMode: false,
         },
         notes: ["Something was not read."],
     });

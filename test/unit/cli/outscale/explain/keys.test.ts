@@ -39,6 +39,23 @@ test("the calling key is told by its id", () => {
     expect(explainKeys([key("A")], undefined, NOW)[0]?.isCalling).toBe(false);
 });
 
+test("in the secure mode, only a trusted key can be used", () => {
+    const keys = [key("A"), key("B", { isTrusted: true })];
+    const listUsable = (isSecureMode: boolean) =>
+        explainKeys(keys, undefined, NOW, isSecureMode).map(({ isUsable, isLastUsable }) => [
+            isUsable,
+            isLastUsable,
+        ]);
+    expect(listUsable(false)).toEqual([
+        [true, false],
+        [true, false],
+    ]);
+    expect(listUsable(true)).toEqual([
+        [false, false],
+        [true, true],
+    ]);
+});
+
 test("an end that cannot be read is shown as it came", () => {
     const [report] = explainKeys([key("A", { expirationDate: "soon" })], undefined, NOW);
     expect([report?.expiresAt, report?.isUsable]).toEqual(["soon", false]);

@@ -88,6 +88,13 @@ test("a retirement with a hidden criterion is refused", () => {
     );
 });
 
+test("a new policy leaves alone what it does not mention", () => {
+    expect(apply(step("create", "ApiAccessPolicy", { maxAccessKeyExpiration: "2m" })).policy).toEqual({
+        RequireTrustedEnv: true,
+        MaxAccessKeyExpirationSeconds: 120,
+    });
+});
+
 test("a trusted session ends with its policy, and a policy that only relaxes starts none", () => {
     const end = step("delete", "ApiAccessPolicy", {}, {});
     const relax = step("create", "ApiAccessPolicy", { requireTrustedEnv: true, onlyRelax: true });

@@ -66,6 +66,15 @@ test("rules, authorities, policy and the keys of root and users, and the key tha
     ]);
 });
 
+test("without the calls for CAs, the rest is read, with a note", async () => {
+    const account = newAccount(StagedAccount);
+    account.assumptions.removed = "calls";
+    expect(await read(account)).toMatchObject({
+        rules: [{ IpRanges: ["0.0.0.0/0"] }],
+        notes: [expect.stringContaining("OUTSCALE has removed its calls for CAs")],
+    });
+});
+
 test("only reads", async () => {
     const account = newAccount(StagedAccount);
     const process = startProcess(account);

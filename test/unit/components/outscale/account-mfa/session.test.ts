@@ -111,7 +111,7 @@ describe("a trusted session", () => {
         await expect(graph({ ...whole, accessKeys: { ci: {} } })).rejects.toMatchObject({
             code: "InvalidInput",
             problem: expect.stringContaining(
-                'accessKeys["ci"]: The access key "ci" would never expire, but in a trusted session every key must.',
+                'accessKeys["ci"]: The access key "ci" would never expire, but with `trustedSession` every key must.',
             ),
         });
     });
@@ -142,7 +142,7 @@ describe("a trusted session", () => {
         await expect(refused).rejects.toMatchObject({
             code: "InvalidInput",
             problem: expect.stringContaining(
-                `${property}: \`${property}\` requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove \`${property}\`.`,
+                `${property}: \`${property}\` requires a rule that only checks the address, but in a trusted session every rule must name a CA. Remove \`${property}\`, or first deploy`,
             ),
         });
     });

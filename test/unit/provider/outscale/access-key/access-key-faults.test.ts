@@ -69,7 +69,7 @@ describe("the key before is kept", () => {
         expect(accessKey.diff(next, wanted, now()).changed).toEqual([]);
     });
 
-    test("until its successor is switched on again and works", async () => {
+    test("where its successor was switched off by hand, which is replaced", async () => {
         const { account, at, now, id, state } = await rotated();
         change(account, "UpdateAccessKey", {
             AccessKeyId: state.accessKeyId,
@@ -79,9 +79,10 @@ describe("the key before is kept", () => {
         at(68);
         const process = startProcess(account, { now });
         const next = await accessKey.update(id, state, wanted, process.context);
-        expect(process.changes()).toEqual(["UpdateAccessKey", "UpdateAccessKey", "DeleteAccessKey"]);
+        expect(next.accessKeyId).not.toBe(state.accessKeyId);
         expect(keysOf(account)).toMatchObject([
-            { id: next.accessKeyId, state: "ACTIVE", end: dateAfter(150) },
+            { id, state: "ACTIVE" },
+            { id: next.accessKeyId, state: "ACTIVE" },
         ]);
     });
 

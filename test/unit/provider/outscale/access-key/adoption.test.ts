@@ -72,19 +72,14 @@ function byHand(account: OutscaleAccount, request: object): void {
     expect(account.execute("UpdateAccessKey", request, { sourceAddress: OUTSIDE }).status).toBe(200);
 }
 
-test("a preview and an update warn if a key that was ended by hand works again", async () => {
+test("a preview warns if the program makes a key work again that it had ended", async () => {
     const { account } = accountWithClock();
-    const logged: string[] = [];
-    const open = () => ({ ...startProcess(account).context, log: logTo(logged) });
     const wanted = inputs({ userName: "ci" });
-    const { id, state } = await accessKey.create(wanted, open());
+    const { id, state } = await accessKey.create(wanted, startProcess(account).context);
     expect(accessKey.diff(state, inputs({ userName: "ci", tag: "new" }), after(1)).note).toBeUndefined();
-    byHand(account, { UserName: "ci", AccessKeyId: id, State: "INACTIVE" });
     const warning = `makes the access key ${id} work again`;
     for (const ended of [{ state: "INACTIVE" }, { expirationDate: dateAfter(-1) }] as const)
         expect(toText(accessKey.diff({ ...state, ...ended }, wanted, after(1)).note)).toContain(warning);
-    await accessKey.update(id, { ...state, state: "INACTIVE" }, wanted, open());
-    expect(logged.at(-1)).toContain(warning);
 });
 
 describe("an adoption", () => {
@@ -168,37 +163,25 @@ describe("an adoption", () => {
     });
 
     test.each([
-        ["switched off", { State: "INACTIVE" }, "state", "INACTIVE, never expires", { state: "INACTIVE" }],
-        [
-            "been given an end",
-            { ExpirationDate: end },
-            "expirationDate",
-            `ACTIVE, until ${end}`,
-            { expirationDate: end },
-        ],
-    ])("of a key that has since been %s is not undone unseen", async (_how, change, property, now, given) => {
-        const { account } = accountWithClock();
-        const hand = putKey(account, { UserName: "ci", Tag: "by hand" });
-        const { state } = await adoption(account, hand).made;
-        byHand(account, { UserName: "ci", AccessKeyId: hand, State: "ACTIVE", ...change });
-        const before = account.snapshot();
-        const retagged = inputs({ userName: "ci", tag: "other", adoptId: hand });
-        expect(accessKey.diff(state, retagged, after(0)).changed).toEqual(["tag"]);
-        const { context } = startProcess(account);
-        expect(await rejection(accessKey.update(hand, state, retagged, context))).toMatchObject({
-            code: "AmbiguousMatch",
-            property,
-            problem: expect.stringContaining(`Now: ${now}; declared: ACTIVE, never expires.`),
-        });
-        expect(account.snapshot()).toEqual(before);
-        // After a refresh the preview shows it, and then it is done.
-        const refreshed = await accessKey.read(hand, state, startProcess(account).context);
-        if (refreshed === undefined) throw new Error("gone");
-        expect(accessKey.diff(refreshed.state, retagged, after(0)).changed).toContain(property);
-        expect(refreshed.state).toMatchObject(given);
-        await accessKey.update(hand, refreshed.state, retagged, startProcess(account).context);
-        expect(keysOf(account)).toMatchObject([{ state: "ACTIVE", end: null, tag: "other" }]);
-    });
+        ["switched off", { State: "INACTIVE" }, { state: "INACTIVE", end: null }],
+        ["given an end", { ExpirationDate: end }, { state: "ACTIVE", end }],
+    ])(
+        "of a key that has since been %s is not undone, with or without a refresh",
+        async (_how, change, kept) => {
+            const { account } = accountWithClock();
+            const hand = putKey(account, { UserName: "ci", Tag: "by hand" });
+            const { state } = await adoption(account, hand).made;
+            byHand(account, { UserName: "ci", AccessKeyId: hand, State: "ACTIVE", ...change });
+            const refreshed = await accessKey.read(hand, state, startProcess(account).context);
+            if (refreshed === undefined) throw new Error("gone");
+            for (const [tag, stored] of Object.entries({ plain: state, refreshed: refreshed.state })) {
+                const retagged = inputs({ userName: "ci", tag, adoptId: hand });
+                expect(accessKey.diff(stored, retagged, after(0)).changed).toEqual(["tag"]);
+                await accessKey.update(hand, stored, retagged, startProcess(account).context);
+                expect(keysOf(account)).toMatchObject([{ ...kept, tag }]);
+            }
+        },
+    );
 });
 
 describe("the removal of an adopted key", () => {
@@ -270,14 +253,14 @@ describe("the removal of an adopted key", () => {
         expect(printed).toMatch(/^The access key .* not deleted/);
     });
 
-    test("announces the end of Pulumi's own key", async () => {
+    test("gives Pulumi's own key its original date, since nothing would extend it", async () => {
         const { account } = accountWithClock();
         const { state } = await accessKey.create(
             inputs({ adoptId: account.accessKey, ...late }),
             startProcess(account).context,
         );
         expect(await remove(account, state)).toMatch(
-            /which Pulumi itself uses, still works, and expires on .*`UpdateAccessKey`/,
+            /which Pulumi itself uses, still works, and never expires/,
         );
     });
 });

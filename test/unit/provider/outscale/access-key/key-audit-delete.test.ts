@@ -33,7 +33,7 @@ describe("what it gives back", () => {
 });
 
 describe("what it leaves as it is", () => {
-    test("is every date that it has brought forward, and it names those keys", async () => {
+    test("is every date that it has brought forward, except that of Pulumi's own key", async () => {
         const { account } = accountWithClock();
         const [own, key] = [account.accessKey, putKey(account, { ExpirationDate: dateAfter(400) })];
         const { id, state } = await create(account, { expire: { [own]: "80d", [key]: "30d" } });
@@ -42,13 +42,9 @@ describe("what it leaves as it is", () => {
             ...startProcess(account).context,
             log: logTo(printed),
         });
-        expect([endOf(account, own), endOf(account, key)]).toEqual([
-            after(80).getTime(),
-            after(30).getTime(),
-        ]);
+        expect([endOf(account, own), endOf(account, key)]).toEqual([null, after(30).getTime()]);
         expect(printed).toEqual([
             "warning: The keys in `expire` are no longer extended, and their dates are not lifted. " +
-                `The access key ${own}, which Pulumi itself uses, still works, and expires on ${dateAfter(80)}. ` +
                 `The access key ${key} still works, and expires on ${dateAfter(30)}. ` +
                 "To change or clear a date, use OUTSCALE's `UpdateAccessKey` before the key expires.",
         ]);

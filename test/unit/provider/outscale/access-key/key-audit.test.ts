@@ -116,7 +116,7 @@ describe("what it finds", () => {
 });
 
 describe("what it mends", () => {
-    test("are the keys that are named, with nothing else of them changed; destroy lifts no date", async () => {
+    test("are the keys that are named, with nothing else of them changed; destroy lifts only the date of Pulumi's own", async () => {
         const { account } = accountWithClock();
         const [first, second, other] = [
             putKey(account, { UserName: "ci", Tag: "by hand", ExpirationDate: dateAfter(400) }),
@@ -137,9 +137,9 @@ describe("what it mends", () => {
             { AccessKeyId: other, ExpirationDate: null },
         ]);
         expect(state.blocking.map(({ accessKeyId }) => accessKeyId)).toEqual([other]);
-        const before = account.snapshot().keys;
+        const [own, ...others] = account.snapshot().keys;
         await keyAudit.delete(id, state, startProcess(account).context);
-        expect(account.snapshot().keys).toEqual(before);
+        expect(account.snapshot().keys).toEqual([{ ...own, ExpirationDate: null }, ...others]);
     });
 
     test("a duration is moved on in its last third, a date is not", async () => {

@@ -73,12 +73,19 @@ test.each<[number, string, RegExp]>([
     [503, "6", /^Wait, then run again/],
     [429, "24", /^Wait, then run again/],
     [429, "25", /^Wait, then run again/],
-    [404, "999", /^Check the endpoint/],
+    [404, "999", /^OUTSCALE has removed its calls for CAs/],
     [302, "999", /never redirects/],
     [500, "999", /^Run again later/],
 ])("HTTP %i, code %s has its remedy", async (status, code, remedy) => {
     expect(await failure(refusal(status, code))).toMatchObject({
         remedy: expect.stringMatching(remedy),
+    });
+});
+
+test("HTTP 404 for a call that is not about CAs points to the endpoint", async () => {
+    const { api } = bench(() => refusal(404, "999"), { retry: { retries: 0 } }, SETTINGS);
+    expect(await failureOf(api.call("ReadApiAccessRules", {}))).toMatchObject({
+        remedy: expect.stringMatching(/^Check the endpoint/),
     });
 });
 

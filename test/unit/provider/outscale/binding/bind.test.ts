@@ -67,7 +67,7 @@ describe.each([
     });
 });
 
-it("reads a rule that names no certificate by the stack's, but does not change it with that", async () => {
+it("reads and changes a rule that names no certificate with the stack's", async () => {
     await (deployed ??= stack.up(program));
     const plan = revealSecrets(stack.find("account-plan").outputs);
     const rule = stack.find("account-rule-certificate-1");
@@ -88,9 +88,6 @@ it("reads a rule that names no certificate by the stack's, but does not change i
     ];
     expect((await provider.diff(id, state, inputs)).changes).toBe(false);
     expect((await provider.read(id, state)).id).toBe(id);
-    const before = structuredClone(stack.account.snapshot().rules);
-    await expect(provider.update(id, state, { ...inputs, description: "changed" })).rejects.toThrow(
-        "HTTP 401",
-    );
-    expect(stack.account.snapshot().rules).toEqual(before);
+    await provider.update(id, state, { ...inputs, description: "changed" });
+    expect(stack.account.ruleDescribed("changed").ApiAccessRuleId).toBe(id);
 });

@@ -57,7 +57,7 @@ const create = (account: OutscaleAccount, wanted: ApiAccessPolicyInputs, options
 
 test("a change that the state lacks is found without a refresh", async () => {
     const account = readyAccount();
-    const open = inputs({ clientCertificates: [holders.alice] });
+    const open = inputs({ requireTrustedEnv: false, clientCertificates: [holders.alice] });
     const { id, state } = await create(account, open);
     const findDrift = async () =>
         (await apiAccessPolicy.drift?.(id, state, open, startProcess(account).context))?.changed;
@@ -67,14 +67,14 @@ test("a change that the state lacks is found without a refresh", async () => {
 });
 
 describe("requiring a trusted session", () => {
-    test("calls with the certificate before and after, and sends both fields", async () => {
+    test("calls with the certificate before and after, and sends every field", async () => {
         const account = readyAccount();
         const process = startProcess(account);
         const { id, state } = await apiAccessPolicy.create(trusted(), process.context);
         expect(policyOf(account)).toEqual(CLOSED);
         expect(state.found).toEqual({ maxAccessKeyExpirationSeconds: 0, requireTrustedEnv: false });
         const update = process.calls.findIndex(({ call }) => call === "UpdateApiAccessPolicy");
-        expect(process.calls[update]?.request).toEqual(CLOSED);
+        expect(process.calls[update]?.request).toEqual({ ...CLOSED, RequireTrustedEnvSecureMode: false });
         expect(process.calls[update - 1]).toMatchObject({
             call: "ReadApiAccessRules",
             certificate: true,
@@ -200,13 +200,14 @@ describe("a policy that only relaxes", () => {
             CLOSED,
         ],
         ["nothing where the maximum is longer", CLOSED, "60d", CLOSED],
-        ["the session too, where none is asked for", CLOSED, undefined, OPEN],
+        ["the session too, where none is asked for", CLOSED, "none", OPEN],
+        ["no maximum that it does not mention", CLOSED, undefined, { ...CLOSED, RequireTrustedEnv: false }],
     ])("changes %s", async (_what, before, maxAccessKeyExpiration, after) => {
         const account = readyAccount();
         account.restore({ ...account.snapshot(), policy: before });
         const wanted = inputs({
             ...(maxAccessKeyExpiration === undefined ? {} : { maxAccessKeyExpiration }),
-            requireTrustedEnv: maxAccessKeyExpiration !== undefined,
+            requireTrustedEnv: maxAccessKeyExpiration?.endsWith("d") === true,
             onlyRelax: true,
             clientCertificates: [holders.alice],
         });
@@ -374,7 +375,8 @@ describe("at preview", () => {
 
 test.each([
     [{ maxAccessKeyExpiration: "90d" }, {}, /will be relaxed\. Now: keys expire within 5184000 seconds/],
-    [{}, {}, /will be relaxed\. Now: [^;]*$/],
+    [{ maxAccessKeyExpiration: "none" }, {}, /will be relaxed\. Now: [^;]*$/],
+    [{}, {}, /^$/],
     [{ maxAccessKeyExpiration: "60d" }, {}, /^$/],
     [{ maxAccessKeyExpiration: "90d" }, { maxAccessKeyExpiration: "60d" }, /^$/],
 ])(

@@ -13,6 +13,7 @@ it("refuses to update a policy once the program declares a second one", async ()
     const stricter = { ...inputs, maxAccessKeyExpiration: "90d" };
     for (const policy of [inputs, stricter])
         context.declared.add(apiAccessPolicy.token, { inputs: policy, last: {} });
-    await expect(apiAccessPolicy.update(id, state, stricter, context)).rejects.toThrow("more than once");
+    const update = async () => await apiAccessPolicy.update(id, state, stricter, context);
+    await expect(update()).rejects.toThrow("more than once");
     expect(changes()).toEqual([]);
 });

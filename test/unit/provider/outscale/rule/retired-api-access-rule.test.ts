@@ -23,12 +23,15 @@ import {
 
 withRecordedRule();
 
+const TRIAL = ["CreateCa", "CreateApiAccessRule", "UpdateApiAccessRule"];
+const TRIAL_END = ["DeleteApiAccessRule", "DeleteCa"];
+
 describe("create", () => {
     test("deletes the rule, then calls with the certificate alone", async () => {
         const process = start();
         expect(await retired.create(inputs, process.context)).toEqual({ id: record.ruleId, state: state() });
         expect(ids()).toEqual([certificateRule]);
-        expect(process.changes()).toEqual(["DeleteApiAccessRule"]);
+        expect(process.changes()).toEqual([...TRIAL, "DeleteApiAccessRule", ...TRIAL_END]);
         expect(process.calls.at(-1)).toMatchObject({
             call: "ReadApiAccessRules",
             certificate: true,
@@ -173,7 +176,12 @@ describe("where the certificate is refused once the rule is gone", () => {
             remedy: expect.stringContaining("Check the rule that should admit the certificate"),
             cause: expect.objectContaining({ apiCode: "14" }),
         });
-        expect(process.changes()).toEqual(["DeleteApiAccessRule", "CreateApiAccessRule"]);
+        expect(process.changes()).toEqual([
+            ...TRIAL,
+            "DeleteApiAccessRule",
+            ...TRIAL_END,
+            "CreateApiAccessRule",
+        ]);
         expect(ids().slice(0, 2)).toEqual([certificateRule, backup]);
         expect(account.rules()[2]).toMatchObject({
             CaIds: [],
@@ -193,17 +201,33 @@ describe("where the certificate is refused once the rule is gone", () => {
         expect(account.rules().filter(({ Description }) => Description === "Default Rule")).toHaveLength(1);
     });
 
-    test("keeps the id and what it owes where even that fails, since nobody is let in any more", async () => {
+    test("never deletes it for a certificate that the trial shows to be refused", async () => {
         const wanted = { ...inputs, clientCertificates: [holders.aliceOfB] };
-        const failure = await rejection(retired.create(wanted, start().context));
-        expect(failure).toBeInstanceOf(PartialFailure);
-        expect(failure).toMatchObject({ id: record.ruleId, state: { ...wanted, restores: [record] } });
+        const before = account.rules();
+        expect(await rejection(retired.create(wanted, start().context))).toMatchObject({ code: "Lockout" });
+        expect(account.rules()).toEqual(before);
     });
 
-    test("keeps the id where the trial ends in another error", async () => {
-        const process = start({
-            mishap: (_call, _nth, certificate) => (certificate ? "unsent" : undefined),
-        });
+    /** Spoils every call once the deletion and its trial are over. */
+    const afterDeletion = (fate: Mishap) => {
+        let isOver = false;
+        return (call: string): Mishap => {
+            const mishap = isOver ? fate : undefined;
+            isOver ||= call === "DeleteCa";
+            return mishap;
+        };
+    };
+
+    test("keeps the id and what it owes where even that fails, since nobody is let in any more", async () => {
+        const failure = await rejection(
+            retired.create(inputs, start({ mishap: afterDeletion("refused") }).context),
+        );
+        expect(failure).toBeInstanceOf(PartialFailure);
+        expect(failure).toMatchObject({ id: record.ruleId, state: state() });
+    });
+
+    test("keeps the id where the test call ends in another error", async () => {
+        const process = start({ mishap: afterDeletion("unsent") });
         const failure = await rejection(retired.create(inputs, process.context));
         expect(failure).toBeInstanceOf(PartialFailure);
         expect(failure).toMatchObject({ id: record.ruleId, state: state(), reason: { code: "Unreachable" } });

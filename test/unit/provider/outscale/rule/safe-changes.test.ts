@@ -52,10 +52,12 @@ it.each([
     expect(message.replaceAll(/\s+/g, " ")).toMatch(reason);
 });
 
-it("deletes the rule once a deployment has emptied its `protect`", async () => {
+it("deletes the rule once a deployment has emptied its `protect`, unless Pulumi gets in by it", async () => {
     const stack = await openStack();
     await stack.expectRefusal(program());
     await stack.up(program({ protect: [] }));
+    await expect(stack.up(program())).rejects.toThrow("would lock out Pulumi itself");
+    stack.sourceAddress = "192.0.2.1";
     await stack.up(program());
     expect(stack.account.rules().map(({ IpRanges }) => IpRanges)).toEqual([["192.0.2.1"]]);
 });
