@@ -75,7 +75,8 @@ export async function checkLive(
     const probes = [...new Set(Object.values(PROBE_SOURCES).flat())].flatMap((list) => list(current));
     const { signal, onAnswer, stop } = startDeadline(timeoutMs);
     const getAwsApi = memoize((region) => createAwsApi(region, { signal, onAnswer }));
-    const context = { now, timeoutMs, outscale, allowPlainHttp, getAwsApi };
+    const replaced = resources.filter(({ isPendingDelete }) => isPendingDelete);
+    const context = { now, timeoutMs, outscale, allowPlainHttp, getAwsApi, replaced };
     const findings = await Promise.all(probes.map((probe) => runProbe(probe, context, signal))).finally(stop);
     const byTopic = groupBy([...findings, ...declared.findings], ({ component, topic }) =>
         JSON.stringify([component, topic]),

@@ -133,7 +133,14 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
     // Without a plan, the stack does not claim to have all rules of the account.
     const hasPlan = filterByType(resources, "outscale:ApiAccessPlan").length > 0;
     const describeOther = (rule: ApiRule): Observation => {
-        const text = `The rule ${rule.ApiAccessRuleId} (${listCriteria(rule).join(", ")}) is not in the program.`;
+        const subject = `The rule ${rule.ApiAccessRuleId} (${listCriteria(rule).join(", ")})`;
+        // The update may have stopped because Pulumi needs it.
+        if (context.replaced?.some(({ outputs }) => outputs.ruleId === rule.ApiAccessRuleId) === true)
+            return changed(
+                `${subject} was replaced, and is not deleted yet.`,
+                "Run `pulumi up`, which deletes it if that is safe.",
+            );
+        const text = `${subject} is not in the program.`;
         const undo = `Run \`octl iaas api DeleteApiAccessRule --ApiAccessRuleId ${rule.ApiAccessRuleId}\`, or add the rule to \`knownRules\`.`;
         const usesOwnCa = cas.some(({ CaId }) => rule.CaIds.includes(CaId));
         return hasPlan || usesOwnCa ? { kind: "added", text, undo } : { kind: "beside", text };

@@ -1,4 +1,5 @@
 /** Defines the findings of `portcullis status --live`, and the probes that ask services for them. */
+import type { ExportedResource } from "../../../provider/engine/state/exported-state";
 import type { AccountFlags } from "../../outscale/access/account-settings";
 import type { AwsApi } from "../../../provider/aws/api/calls";
 import { EncryptedOutput, type StateDetails } from "../../../provider/engine/state/exported-state";
@@ -47,6 +48,8 @@ export interface LiveOptions {
 export interface ProbeContext extends Required<Omit<LiveOptions, "outputs">> {
     /** All probes share a region's clients, which slow down together if AWS throttles. */
     readonly getAwsApi: (region: string) => AwsApi;
+    /** The resources that wait for the next update to delete them. Default: none. */
+    readonly replaced?: readonly ExportedResource[];
 }
 
 /** A finding before those of the same topic are merged into it. */

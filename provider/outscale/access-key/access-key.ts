@@ -21,6 +21,7 @@ import {
 import { createVerifiedKey, removePendingKeys } from "./creation";
 import { findKeyDrift, hasSameSettings } from "./drift";
 import {
+    announceReplacement,
     announceRotation,
     hasConfirmationChanged,
     reportNewKey,
@@ -93,6 +94,8 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         if (hasConfirmationChanged(state, inputs)) changed.push("inUse");
         const replaces = changed.filter((property) => property === "userName");
         if (replaces.length > 0) return { changed, replaces };
+        if (isEndHandled && isReplaceable(stored, now))
+            return { changed, replaces, note: announceReplacement(state) };
         if (changed.includes("accessKeyId"))
             return { changed, replaces, note: announceRotation(state, inputs, now) };
         if (!isKnown<RotationInputs>(planned)) return { changed, replaces };

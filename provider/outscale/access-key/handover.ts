@@ -52,6 +52,10 @@ export function announceRotation(
     return `${start} ${describeUrgency(toPreviousKey({ ...state, expirationDate }, overlap, now), now)}`;
 }
 
+export function announceReplacement(state: AccessKeyState): string {
+    return `The access key "${state.tag}" (${state.accessKeyId}) was ended by hand, so the update deletes it and creates another. ${describeDelivery(state)}`;
+}
+
 /** Returns what an update prints after a rotation. */
 export function reportRotation(state: AccessKeyState, now: Date): string {
     return `${reportNewKey(state)} ${describeUrgency(state.previous, now)} ${describeConfirmation(state.accessKeyId)}`;

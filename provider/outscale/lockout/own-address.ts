@@ -10,11 +10,11 @@ const ADDRESS_VARIABLE = "PORTCULLIS_SOURCE_ADDRESS";
 const ATTEMPTS = 16;
 
 /** @throws PortcullisError `Lockout` if neither the log nor the user tells it */
-export function findOwnAddress(context: ApiContext): Promise<string> {
-    return (getRunState(context).ownAddress ??= readOwnAddress(context));
+export function findOwnAddress(context: ApiContext, attempts = ATTEMPTS): Promise<string> {
+    return (getRunState(context).ownAddress ??= readOwnAddress(context, attempts));
 }
 
-async function readOwnAddress({ client, sleep }: ApiContext): Promise<string> {
+async function readOwnAddress({ client, sleep }: ApiContext, attempts: number): Promise<string> {
     const given = process.env[ADDRESS_VARIABLE]?.trim() ?? "";
     const { ResponseContext } = await client.call("ReadApiAccessRules", {});
     const Filters = { RequestIds: [ResponseContext?.RequestId ?? ""] };
@@ -22,7 +22,7 @@ async function readOwnAddress({ client, sleep }: ApiContext): Promise<string> {
         const answer = await client.call("ReadApiLogs", { Filters }).catch(ignoreIf(isPermissionDenied));
         const address = [answer?.Logs[0]?.QueryIpAddress ?? "", given].find(isRange);
         if (address !== undefined) return address;
-        if (answer === undefined || answer.Logs.length > 0 || attempt === ATTEMPTS)
+        if (answer === undefined || answer.Logs.length > 0 || attempt === attempts)
             throw new PortcullisError({
                 code: "Lockout",
                 problem: `This change takes an address out of the access rules, and it is not known whether Pulumi calls from there: ${answer ? "OUTSCALE's log does not show its address" : "the access key may not call ReadApiLogs"}.`,

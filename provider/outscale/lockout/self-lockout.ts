@@ -121,7 +121,7 @@ function addressError({ id, description = "" }: AccessRule, reason: string): Por
     return new PortcullisError({
         code: "Lockout",
         problem: `This change would lock out Pulumi itself: once the access rule ${id} "${description}" is changed or deleted, ${reason}. This change was not made.`,
-        remedy: `First add a rule for this machine's address, in AccountMfa to ${nameArgument("addresses")}. Or deploy from an address that the new rules admit. To take a rule out of the stack and keep it, deploy it with ${nameArgument("retainOnDelete")}.`,
+        remedy: `First deploy another rule for this machine's address, or run Pulumi from one that the new rules admit. To destroy the stack, first add such a rule outside it, or deploy this one with ${nameArgument("retainOnDelete")}.`,
     });
 }
 

@@ -19,6 +19,7 @@ const CHECKS: readonly ((facts: PlanFacts) => Failures)[] = [
     ({ ownAccess: { failure } }) => (failure === undefined ? [] : [failure]),
     (facts) => reviewEarlierCertificates(facts).failures,
     checkAddresses,
+    ({ ownAddress }) => ownAddress,
     checkTrustedSession,
     ({ modeReview }) => modeReview.failures,
 ];

@@ -31,6 +31,7 @@ import { fingerprintSha1 } from "../../pki/x509/pem";
 import { warnOfRemovedCalls } from "../ca/ca";
 import type { ModeReview } from "../policy/secure-mode";
 import type { Policy } from "../policy/trusted-session";
+import { checkOwnAddress } from "./planned-address";
 import { reviewPlannedMode } from "./planned-mode";
 import { listNamedCas, readCas, readCasIfOffered, readRules } from "../rule/rule-calls";
 import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
@@ -56,6 +57,7 @@ export interface DeclaredPlan {
 export interface PlanFacts extends DeclaredPlan, PlanSnapshot {
     readonly ownAccess: OwnAccess;
     readonly sessionObstacles: readonly string[];
+    readonly ownAddress: readonly CheckFailure[];
     readonly modeReview: ModeReview;
     readonly undeclaredSession: readonly CheckFailure[];
 }
@@ -123,6 +125,13 @@ export async function gatherFacts(
                   await findSessionObstacles(
                       hints.session,
                       hints.hasSession && !secureMode ? otherRules : undefined,
+                      online,
+                  )
+                : [],
+        ownAddress:
+            isWithoutCertificates && online && otherRules
+                ? await checkOwnAddress(
+                      { plannedRules: checked.rules, liveRules: live.rules, otherRules },
                       online,
                   )
                 : [],

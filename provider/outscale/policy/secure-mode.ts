@@ -52,7 +52,7 @@ export function decideSecureMode(
     const rows = untrusted.map(({ accessKeyId, userName }) => ({
         sign: isOn ? ("-" as const) : ("+" as const),
         who: `key ${accessKeyId}`,
-        how: `of ${describeOwner(userName)}, not trusted`,
+        how: `of ${describeOwner(userName)}, without multi-factor sign-in`,
     }));
     const note = {
         title: TITLE,
@@ -78,7 +78,9 @@ export function decideSecureMode(
                 ? ["make a key of the root user there, with an expiration date, and deploy with it"]
                 : []),
             ...(ids.some((id) => id !== ownId)
-                ? ["give each holder a key from there, and take the old one out of the program"]
+                ? [
+                      `give each holder a key from there, and list the old one in ${nameArgument("remove")}, and no longer in ${nameArgument("accessKeys")} or ${nameArgument("expire")}`,
+                  ]
                 : []),
         ]),
         ...formatField("If you mean it:", [

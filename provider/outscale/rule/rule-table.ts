@@ -2,6 +2,8 @@
 import type { UncheckedInputs } from "../../engine/resource";
 import type { AccessResult } from "../../shared/access/result";
 import { z } from "zod";
+import { formatParagraph } from "../../shared/access/table";
+import { joinNames } from "../../shared/text/join-names";
 import type { ApiContext } from "../lockout/account-access";
 import { compareAccess } from "../plan/access-table";
 import { PLAN_TOKEN } from "../plan/plan-inputs";
@@ -59,5 +61,8 @@ export function describeRuleChange(
         unknown: [],
         now: now(),
     });
-    return table && { ...table, title: "the account, by this rule", unchanged: 0, notes: [] };
+    const isNarrowed = table?.rows?.every(({ sign }) => sign === "-") === true;
+    const kept = after.flatMap(({ ipRanges }) => (isNarrowed ? ipRanges : []));
+    const notes = kept.length === 0 ? [] : formatParagraph(`The rule keeps ${joinNames(kept)}.`);
+    return table && { ...table, title: "the account, by this rule", unchanged: 0, notes };
 }

@@ -5,7 +5,6 @@ import { outscale, pki } from "../../../sdk";
 import { EC, OFFICE } from "../../support/outscale/account-program";
 import { skipWherePlain } from "../../support/shared/deployment";
 import { assertOpen, GateFell } from "../../support/outscale/gate";
-import { strike, type Point } from "../../support/outscale/kills";
 import {
     FIRST,
     interruptScenario,
@@ -32,21 +31,25 @@ describe("crash safety of AccountMfa on the real engine", function () {
         assert.ok((await interruptScenario(lanes, ROTATION)) > 0, "no answer was lost");
     });
 
-    it("would notice a wrong order: a rule retired before the one that takes its place", async function () {
+    it("refuses to retire a rule before the one that takes its place, and would notice its loss", async function () {
         skipWherePlain(this);
         const [lane] = lanes;
         assert.ok(lane);
         const { deployment } = lane;
         await startAt(lane, { before: [] });
-        const point: Point = { call: "DeleteApiAccessRule", nth: 1, phase: "after" };
-        const run = () => deployment.stack.up({ program: wrongOrder, outputs: false });
-        assert.equal(await strike(deployment, point, () => undefined, run), "killed");
-        await assert.rejects(assertOpen(deployment, "after the kill"), (error: unknown) => {
+        await assert.rejects(
+            deployment.stack.up({ program: wrongOrder, outputs: false }),
+            /would lock out Pulumi itself/,
+        );
+        await assertOpen(deployment, "after the refusal");
+        deployment.account.changeRules((rules) =>
+            rules.filter(({ IpRanges }) => !IpRanges.includes("0.0.0.0/0")),
+        );
+        await assert.rejects(assertOpen(deployment, "after the loss"), (error: unknown) => {
             assert.ok(error instanceof GateFell);
-            assert.match(error.message, /^client is out after the kill$/);
+            assert.match(error.message, /^client is out after the loss$/);
             return true;
         });
-        await deployment.stack.cancel();
     });
 });
 

@@ -1,7 +1,10 @@
 /** A deliberately wrong order is caught by the same watch: rules retired with nothing proven and nobody protected. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
+import { OutscaleAccount } from "../../../emulators/outscale";
 import { OutscaleError } from "../../../provider/outscale/api/client";
+import { OFFICE } from "../../support/outscale/account-program";
+import { OUTSIDE, putRule } from "../../support/outscale/outscale";
 import type { Graph } from "../../support/shared/components/graph";
 import { explore, GateFell, prepare } from "./run";
 import { account, scenarios } from "./scenarios";
@@ -29,7 +32,13 @@ describe("a deliberately wrong order", function () {
         const [first] = await scenarios();
         assert.ok(first);
         const target = cutLoose(await account());
-        const point = { ...(await prepare(first)), scenario: { ...first, name: "the wrong order", target } };
+        // Pulumi keeps a way in, or its own guard would refuse the retirement.
+        const scenario = { ...first, name: "the wrong order", target, addresses: [OFFICE] };
+        const prepared = await prepare(first);
+        const held = new OutscaleAccount();
+        held.restore(prepared.account);
+        putRule(held, { ipRanges: [OUTSIDE] });
+        const point = { ...prepared, account: held.snapshot(), scenario };
         const fallen: number[] = [];
         for (let seed = 1; seed <= 30; seed += 1) {
             try {

@@ -338,12 +338,11 @@ describe("the guide to a multi-factor account, on the real engine", function () 
         );
     });
 
-    it("gives the account back on destroy, but for the keys' dates, and the machine too", async () => {
+    it("gives the account back on destroy, but for the other keys' dates, and the machine too", async () => {
         const destroyed = await deployment.stack.destroy();
         assertHidden([KEY, PASSWORD, ...HAND_MADE_SECRETS], [["the destroy", toldBy(destroyed)]]);
-        assert.match(toldBy(destroyed), /which Pulumi itself uses, still works, and expires on/);
         for (const { AccessKeyId, UserName, ExpirationDate } of deployment.account.snapshot().keys) {
-            assert.notEqual(ExpirationDate, null);
+            assert.equal(ExpirationDate === null, AccessKeyId === deployment.emulator.accessKey);
             const request = {
                 AccessKeyId,
                 ...(UserName !== null && { UserName }),

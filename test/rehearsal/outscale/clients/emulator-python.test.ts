@@ -124,11 +124,14 @@ describe("osc-sdk-python against the emulator", () => {
             RequireTrustedEnv: true,
             RequireTrustedEnvSecureMode: false,
         };
-        assert.equal(await secure.outcome("UpdateApiAccessPolicy", policy), "400/4118");
+        // Release 0.42.0 knows API 1.42.0, so it cannot send the parameter that has since become required.
+        const { RequireTrustedEnvSecureMode: _mode, ...known } = policy;
+        assert.equal(await secure.outcome("UpdateApiAccessPolicy", known), "400/7000");
         const key = { AccessKeyId: account.accessKey, ExpirationDate: "2063-04-05" };
         const updated = await secure.part("UpdateAccessKey", key, "AccessKey");
         assert.equal(updated["ExpirationDate"], "2063-04-05T00:00:00.000+0000");
-        assert.deepEqual(await secure.part("UpdateApiAccessPolicy", policy, "ApiAccessPolicy"), policy);
+        account.restore({ ...account.snapshot(), policy });
+        assert.deepEqual(await secure.part("ReadApiAccessPolicy", {}, "ApiAccessPolicy"), policy);
         assert.equal(await bare.outcome("ReadVms"), "200");
         assert.equal(await bare.outcome("ReadApiAccessPolicy"), "401/14");
         assert.equal(await secure.outcome("ReadApiAccessPolicy"), "200");

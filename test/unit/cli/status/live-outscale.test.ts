@@ -92,6 +92,21 @@ test("rules that were all deleted", async () => {
     expect(await check(refresh(/certificate|backup/))).toMatchObject(attention(/\("backup"\) was deleted/));
 });
 
+test("a rule that an update has replaced is left to the next one", async () => {
+    const [old] = resources.filter(({ name }) => name.includes("backup"));
+    account.changeRules((rules) => [
+        ...rules,
+        ...rules.slice(-1).map((rule) => ({ ...rule, ApiAccessRuleId: "aar-old" })),
+    ]);
+    const replaced = old
+        ? [{ ...old, isPendingDelete: true, outputs: { ...old.outputs, ruleId: "aar-old" } }]
+        : [];
+    expect(await check([...resources, ...replaced])).toMatchObject({
+        ...attention(/aar-old .* was replaced, and is not deleted yet/),
+        remedy: expect.stringMatching(/^Run `pulumi up`, which/),
+    });
+});
+
 test("a CA that was deleted", async () => {
     account.changeCas(() => []);
     expect(await check(refresh(/-ca-/))).toMatchObject(attention(/The CA \S+ was deleted/));

@@ -47,7 +47,7 @@ describe.each([
         "names each key that stops working, and that works again with %j",
         async (off) => {
             const { stack, account, untrusted, trusted } = open();
-            const row = `key ${untrusted}: of the root user, not trusted`;
+            const row = `key ${untrusted}: of the root user, without multi-factor sign-in`;
             expect((await stack.preview(declare(secure))).printed).toContain(`- ${row}`);
             expect(await stack.up(declare(secure))).toContain(`- ${row}`);
             expect([untrusted, trusted].map((key) => canCall(account, OUTSIDE, key))).toEqual([false, true]);

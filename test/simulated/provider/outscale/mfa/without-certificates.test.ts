@@ -57,7 +57,7 @@ describe("an account without certificates", () => {
         ["is mistyped", { office: [OFFICE], runner: ["203.0.113.90"] }],
     ])("keeps the rule of Pulumi's address if that %s", async (_how, next) => {
         const stack = await openByAddress();
-        await expect(stack.up(byAddress({ addresses: next }))).rejects.toThrow(
+        expect(await stack.expectEarlyRefusal(byAddress({ addresses: next }))).toContain(
             `no rule admits its address, ${OUTSIDE}`,
         );
         await stack.up(byAddress());
@@ -135,7 +135,7 @@ describe.each(["nothing", "calls"] as const)(
         it("keeps the certificates' rule if no address admits Pulumi", async () => {
             const stack = await open();
             const holders = stack.copy();
-            await expect(stack.up(byAddress({ addresses: { office: [OFFICE] } }))).rejects.toThrow(
+            expect(await stack.expectEarlyRefusal(byAddress({ addresses: { office: [OFFICE] } }))).toContain(
                 "would lock out Pulumi itself",
             );
             expect(holders.listAdmitted(stack.account)).toEqual(["ci", "operator"]);
