@@ -11,6 +11,7 @@ import { createFleetCommand } from "./fleet/fleet";
 import { pluginCommand } from "./plugin/command";
 import { proposeCommand } from "./cloudhsm/propose/command";
 import { rebuildCommand } from "./vault/snapshot/rebuild/command";
+import { createReviewCommand } from "./review/command";
 import { runCommandLine } from "./shared/command-line";
 import { signCommand } from "./pki/sign/command";
 import { snapshotCommand } from "./vault/snapshot/command";
@@ -34,6 +35,7 @@ export function createProgram(): Command {
         .description("Manage access to your cloud accounts, SSH hosts, Vault and CloudHSM.")
         .version(readPackageVersion(), "-V, --version", "print the version")
         .commandsGroup("Access:")
+        .addCommand(createReviewCommand())
         .addCommand(createStatusCommand())
         .addCommand(createAccessCommand())
         .commandsGroup("AWS and machines:")
@@ -65,7 +67,7 @@ export function createProgram(): Command {
         ["0", "success"],
         ["1", "failed, refused or wrong usage"],
         ["2 to 12", "see the help of `credentials` and of each `ssh` command"],
-        ["20, 21", "see the help of `status`"],
+        ["20, 21", "see the help of `review` and of `status`"],
     ]);
     return program.addHelpText("after", `\nDocumentation: ${locatePage("docs/README.md")}`);
 }

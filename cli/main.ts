@@ -7,6 +7,7 @@ async function main(): Promise<void> {
     if (process.platform === "win32") process.env.NoDefaultCurrentDirectoryInExePath = "1";
     const [, , subcommand, ...args] = process.argv;
     if (subcommand === "status") return (await import("./status/main.js")).runStatusProgram();
+    if (subcommand === "review") return (await import("./review/main.js")).runReviewProgram();
     if (subcommand !== "credentials") return (await import("./commands.js")).runProgram();
     process.once("exit", closeStandardStreams);
     await (await import("./aws/credentials/main.js")).runCredentials(args);

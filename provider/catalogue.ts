@@ -36,7 +36,7 @@ export interface TypeDeclaration extends Entry {
     readonly stable?: readonly string[];
 }
 
-const COMPONENT_TYPES = {
+export const COMPONENT_TYPES = {
     AccountMfa: {
         module: "index",
         hasOwnCheck: true,

@@ -6,7 +6,7 @@ import { PortcullisError } from "../provider/shared/errors";
 import { REGISTRY, type RegistryEntry } from "../provider/registry";
 import { InitializationError, createProvider, type ResourceProvider } from "../provider/engine/serve";
 import { readRunningStack, sendLog } from "../provider/engine/classes/root-resource";
-import type { LogEntry } from "../provider/shared/text/marks";
+import type { LogEntry } from "../provider/shared/text/log-entries";
 
 /** The resources that this run has declared. Each deployment has its own process, so runs never share this. */
 const declared = new Declarations();

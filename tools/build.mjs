@@ -111,7 +111,8 @@ const cliOptions = { ...nodeOptions, supported: { "dynamic-import": false } };
 const cliFolderPlugin = {
     name: "from-cli-folder",
     setup({ onResolve }) {
-        const filter = /^\.\/(?:status\/main|commands|shared\/command-line|sign-in|help|actions)\.js$/;
+        const filter =
+            /^\.\/(?:status\/main|review\/main|commands|shared\/command-line|sign-in|help|actions)\.js$/;
         onResolve({ filter }, ({ path, resolveDir }) => ({
             path: posix.join("../..", relative(".", resolveDir).replaceAll("\\", "/"), path),
             external: true,

@@ -1,9 +1,8 @@
-/** `portcullis comment`: turns the output of a preview into a pull request comment. */
+/** `portcullis comment`: turns the plan of a preview into a pull request comment. */
 import { Command, Option } from "commander";
 import { PortcullisError } from "../../provider/shared/errors";
 import { readStandardInput } from "../../provider/shared/input/file-text";
 import { LIMITS } from "../../provider/shared/input/limits";
-import { escapeMultiline } from "../../provider/shared/text/escape-controls";
 import { withExamples } from "../shared/help";
 import { findProjectName } from "../../sdk/plugin/project";
 import { formatPreviewComment, judgePreview, type Preview } from "./preview-comment";
@@ -19,8 +18,7 @@ export function createCommentCommand(): Command {
     const command = new Command("comment")
         .summary("turn a preview into a pull request comment")
         .description(
-            "Turn the output of `pulumi preview 2>&1`, read from standard input, into a pull request comment in " +
-                "GitHub's Markdown.",
+            "Turn the output of `pulumi preview --json --show-sames`, read from standard input, into a pull request comment in GitHub's Markdown.",
         )
         .requiredOption("--stack <name>", "name of the stack")
         .addOption(
@@ -37,10 +35,10 @@ export function createCommentCommand(): Command {
         .action(printComment);
     return withExamples(
         command,
-        "portcullis comment --stack prod < preview.txt",
-        "portcullis comment --stack prod --json < preview.txt | \\\n" +
+        "portcullis comment --stack prod < plan.json",
+        "portcullis comment --stack prod --json < plan.json | \\\n" +
             "gh api repos/{owner}/{repo}/issues/1/comments --input -",
-        "portcullis comment --stack prod --verdict < preview.txt | \\\njq -e '.changesAccess == false'",
+        "portcullis comment --stack prod --verdict < plan.json | \\\njq -e '.changesAccess == false'",
     );
 }
 
@@ -49,10 +47,10 @@ async function printComment({ stack, outcome, json, verdict }: CommentFlags): Pr
         throw new PortcullisError({
             code: "InvalidInput",
             problem: "Standard input is a terminal.",
-            remedy: "Redirect the preview's output to it: portcullis comment … < preview.txt",
+            remedy: "Redirect the preview's output to it: portcullis comment … < plan.json",
         });
     }
-    const output = cleanOutput(await readStandardInput(LIMITS.preview));
+    const output = await readStandardInput(LIMITS.state);
     const preview = { stack, outcome, output, localProject: findProjectName(process.cwd()) };
     if (verdict === true) {
         process.stdout.write(`${JSON.stringify(judgePreview(preview))}\n`);
@@ -60,13 +58,4 @@ async function printComment({ stack, outcome, json, verdict }: CommentFlags): Pr
     }
     const body = formatPreviewComment(preview);
     process.stdout.write(json === true ? `${JSON.stringify({ body })}\n` : body);
-}
-
-/** Longer lines are truncated, because they could not fit in a comment anyway. */
-const MAX_LINE_LENGTH = 100_000;
-
-/** Removes colour codes, and escapes other control characters. */
-function cleanOutput(text: string): string {
-    const lines = text.split("\n").map((line) => line.slice(0, MAX_LINE_LENGTH));
-    return escapeMultiline(lines.join("\n").replaceAll(/\u001b\[[\d;]*m/g, ""));
 }

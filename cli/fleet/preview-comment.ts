@@ -1,8 +1,9 @@
-/** Formats the output of `pulumi preview` as a GitHub pull request comment. Refusals (rejected inputs) come first. */
+/** Formats the review of a plan as a GitHub pull request comment. Refusals (rejected inputs) come first. */
 import { escapeMultiline, escapeControls } from "../../provider/shared/text/escape-controls";
-import { parsePreviewOutput, type Outcome, type PreviewOutput } from "./preview-output";
+import { parsePlanText } from "../../provider/review/plan-text";
+import { reviewPlan, type PlanReview } from "../../provider/review/review-plan";
 import { fitTables } from "./preview-tables";
-import { decideVerdict, type Verdict } from "./preview-verdict";
+import { decideVerdict, formatUnread, type Outcome, type Verdict } from "../../provider/review/verdict";
 import {
     CONFIRMED_LOCKOUT,
     CONFIRMED_REMOVAL,
@@ -14,7 +15,7 @@ export interface Preview {
     readonly stack: string;
     /** How the command ended. Default: read from its output. */
     readonly outcome?: Outcome | undefined;
-    /** The output of `pulumi preview`, without colours. */
+    /** The output of `pulumi preview --json`. */
     readonly output: string;
     /** The project in the current folder. It stands in if the output names none. */
     readonly localProject?: string | undefined;
@@ -24,8 +25,8 @@ export interface Preview {
 const NO_CHANGES = "Nothing would change.";
 const NO_VISIBLE_CHANGES = "No resource would change. Pulumi does not show every change of an output.";
 
-const ADVICE =
-    "Give `portcullis comment` the whole output of `pulumi preview --color never --non-interactive 2>&1`";
+const NO_PLAN =
+    "> [!CAUTION]\n> Give `portcullis comment` the whole output of `pulumi preview --json --show-sames`.";
 
 /** GitHub limits a comment to 65,536 characters. */
 const MAX_LENGTH = 60_000;
@@ -33,25 +34,27 @@ const MAX_LENGTH = 60_000;
 /** The tables' total length. With their code fences, they fit into half of the comment. */
 const MAX_TABLES_LENGTH = 27_000;
 
-/** Far more than a real summary needs, which has one line per kind of change. */
-const MAX_SUMMARY_LINES = 100;
-
 /** Returns a comment's hidden first line. The stack's next preview uses it to find and replace the comment. */
 export function formatCommentMarker(stack: string): string {
     return `<!-- portcullis preview: ${stack.replace(/[^\w./-]/g, "-").replace(/--+/g, "-")} -->`;
 }
 
+function reviewOutput({ output }: Preview): PlanReview | undefined {
+    const plan = parsePlanText(output);
+    return plan && reviewPlan(plan);
+}
+
 /** Returns the verdict, with the `id` that tells this stack from other projects' stacks of the same name. */
 export function judgePreview(
     request: Preview,
-    preview = parsePreviewOutput(escapeMultiline(request.output), request.outcome),
+    review = reviewOutput(request),
 ): Verdict & { readonly id: string } {
     const { stack, outcome, localProject } = request;
-    const project = preview.project ?? localProject;
+    const project = review?.project ?? localProject;
     const isQualified = stack.split("/").length > 2;
     return {
         id: isQualified || project === undefined ? stack : `${project}/${stack}`,
-        ...decideVerdict(preview, outcome),
+        ...decideVerdict(review, outcome),
     };
 }
 
@@ -60,41 +63,29 @@ export function judgePreview(
  * where GitHub renders no markup, links or mentions. Redacting secrets is left to the Pulumi engine.
  */
 export function formatPreviewComment(request: Preview): string {
-    const { stack, outcome, output } = request;
-    const preview = parsePreviewOutput(escapeMultiline(output), outcome);
-    const verdict = judgePreview(request, preview);
-    const unchanged = preview.hasSameOutputs ? NO_CHANGES : NO_VISIBLE_CHANGES;
-    const summary = hasNothingToReport(verdict, preview) ? unchanged : formatSummary(preview.summary);
-    const listWarnings = (kind: "CAUTION" | "WARNING") =>
-        preview.warnings
-            .filter(([, mark]) => (mark?.openToStrangers ? "CAUTION" : "WARNING") === kind)
-            .map(([text]) => formatAlert(kind, undefined, text));
-    const messages = [
-        ...formatProblem(preview, verdict),
-        ...preview.refusals.map(({ resource, reason }) =>
-            formatAlert("CAUTION", resource && formatInlineCode(resource), reason),
-        ),
-        ...listWarnings("CAUTION"),
-        ...preview.removedGates.map(
-            ({ type, name, effect }) =>
-                `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`,
-        ),
-        ...preview.violations.map(formatViolation),
-        ...preview.errors.map((error) => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
-        ...listWarnings("WARNING"),
-    ];
-    // The tables have their own share of the comment, so that no number of messages crowds them out.
-    const tables = fitTables(preview.tables, MAX_TABLES_LENGTH).map((table) =>
-        formatCodeBlock(table, "diff"),
-    );
-    const outputs = formatCodeBlock(truncate(`Outputs:\n${preview.outputs}`, MAX_LENGTH / 12));
-    const tablesText =
-        appendBlocksThatFit("", tables, MAX_LENGTH / 2) + (preview.outputs === "" ? "" : `\n\n${outputs}`);
+    const review = reviewOutput(request);
+    const verdict = judgePreview(request, review);
     const heading = [
         formatCommentMarker(verdict.id),
-        ...describeProject(request, preview, verdict.id),
-        `### Preview of ${formatInlineCode(stack)}: ${formatVerdict(verdict, preview, outcome)}`,
+        ...describeProject(request, review?.project, verdict.id),
+        `### Preview of ${formatInlineCode(request.stack)}: ${formatVerdict(verdict, review, request.outcome)}`,
     ].join("\n\n");
+    // Other text is not quoted, because a debug log has secrets.
+    if (review === undefined) return `${heading}\n\n${NO_PLAN}\n`;
+    const unchanged = review.outputs === undefined ? NO_VISIBLE_CHANGES : NO_CHANGES;
+    const summary = hasNothingToReport(verdict, review) ? unchanged : formatSummary(review);
+    const messages = listMessages(review);
+    // The tables have their own share of the comment, so that no number of messages crowds them out.
+    const texts = [
+        ...review.tables.map(({ text }) => text),
+        ...(review.hasFailed ? [] : formatUnread(review.unread)),
+    ];
+    const tables = fitTables(texts, MAX_TABLES_LENGTH).map((table) => formatCodeBlock(table, "diff"));
+    const outputs = formatCodeBlock(
+        truncate(["Outputs:", ...(review.outputs ?? [])].join("\n"), MAX_LENGTH / 12),
+    );
+    const tablesText =
+        appendBlocksThatFit("", tables, MAX_LENGTH / 2) + (review.outputs?.length ? `\n\n${outputs}` : "");
     const textAboveSummary =
         appendBlocksThatFit(heading, messages, MAX_LENGTH - tablesText.length) + tablesText;
     const mainText = appendBlocksThatFit(
@@ -104,14 +95,41 @@ export function formatPreviewComment(request: Preview): string {
     );
     const remainingLength = MAX_LENGTH - mainText.length;
     // Add the rest of the output in a collapsed section if there is room. 500 characters are reserved for its markup.
-    if (preview.rest === "" || remainingLength < 1_000) return `${mainText}\n`;
-    const details = formatCodeBlock(truncate(preview.rest, remainingLength - 500));
-    return `${mainText}\n\n<details>\n<summary>What the preview printed</summary>\n\n${details}\n\n</details>\n`;
+    const steps = review.changes.map(({ op, resource: { type, name } }) => `${op} ${type} ${name}`);
+    const rest = [...steps, ...review.notes].join("\n");
+    if (rest === "" || remainingLength < 1_000) return `${mainText}\n`;
+    const details = formatCodeBlock(truncate(rest, remainingLength - 500));
+    return `${mainText}\n\n<details>\n<summary>The steps and the other messages</summary>\n\n${details}\n\n</details>\n`;
+}
+
+function listMessages({
+    refusals,
+    openings,
+    removedGates,
+    violations,
+    errors,
+    warnings,
+}: PlanReview): string[] {
+    const listWarnings = (areOpen: boolean): string[] =>
+        warnings.flatMap(({ text, kind }) => ((kind === "openToStrangers") === areOpen ? text : []));
+    return [
+        ...refusals.map(({ resource, reason }) =>
+            formatAlert("CAUTION", resource && formatInlineCode(resource), reason),
+        ),
+        ...[...openings, ...listWarnings(true)].map((text) => formatAlert("CAUTION", undefined, text)),
+        ...removedGates.map(
+            ({ type, name, effect }) =>
+                `> [!CAUTION]\n> **Removing the ${type} ${formatInlineCode(name)}** ${effect}.`,
+        ),
+        ...violations.map(formatViolation),
+        ...errors.map((error) => formatCodeBlock(truncate(error, MAX_LENGTH / 4))),
+        ...listWarnings(false).map((text) => formatAlert("WARNING", undefined, text)),
+    ];
 }
 
 function describeProject(
     { stack, localProject }: Preview,
-    { project }: PreviewOutput,
+    project: string | undefined,
     id: string,
 ): readonly string[] {
     if (stack.split("/").length > 2) return [];
@@ -121,29 +139,22 @@ function describeProject(
         : [`Project ${formatInlineCode(localProject)}, according to Pulumi.yaml: the output names none.`];
 }
 
-function formatProblem({ problem, hasResults }: PreviewOutput, { verdict }: Verdict): readonly string[] {
-    const start = "> [!CAUTION]\n> **This comment may lack changes of access.** The text";
-    if (problem !== undefined) return [`${start} ${problem}. ${ADVICE}.`];
-    if (hasResults || verdict !== "passed") return [];
-    return [
-        `${start} has no sign that this version of pulumi-portcullis ran. ${ADVICE}, from the same version.`,
-    ];
-}
-
-function formatViolation({ level, policy, resource, message }: PreviewOutput["violations"][number]): string {
+function formatViolation({ level, policy, resource, message }: PlanReview["violations"][number]): string {
     const title = `${formatInlineCode(policy)} (${level}) on ${formatInlineCode(resource)}`;
     return formatAlert(level === "advisory" ? "WARNING" : "CAUTION", title, message);
 }
 
-function formatSummary(lines: readonly string[]): string {
-    const items = lines.slice(0, MAX_SUMMARY_LINES).map((line) => `- ${formatInlineCode(line)}`);
-    return items.join("\n");
+function formatSummary({ summary }: PlanReview): string {
+    const lines = Object.entries(summary).map(
+        ([op, count]) => `${String(count)} ${op === "same" ? "unchanged" : `to ${op}`}`,
+    );
+    return lines.map((line) => `- ${formatInlineCode(line)}`).join("\n");
 }
 
-function hasNothingToReport({ complete }: Verdict, preview: PreviewOutput): boolean {
-    const { summary, violations, warnings, tables, outputs } = preview;
+function hasNothingToReport({ complete }: Verdict, review: PlanReview): boolean {
+    const { summary, violations, warnings, tables, outputs = [] } = review;
     const findings = violations.length + warnings.length + tables.length + outputs.length;
-    return complete && findings === 0 && summary.every((line) => /^\d+ unchanged$/.test(line));
+    return complete && findings === 0 && Object.keys(summary).every((op) => op === "same" || op === "read");
 }
 
 /** Appends whole blocks until the length limit. A truncated block would lose the backticks that escape its text. */
@@ -159,12 +170,12 @@ function appendBlocksThatFit(heading: string, blocks: readonly string[], maxLeng
 }
 
 /** Says how the preview ended, and then what a reviewer must not miss, the gravest first. */
-function formatVerdict(found: Verdict, { warnings }: PreviewOutput, outcome?: Outcome): string {
+function formatVerdict(found: Verdict, review: PlanReview | undefined, outcome?: Outcome): string {
     const { verdict, removedGates: gates } = found;
     if (verdict === "unreadable")
-        return `${outcome === "failure" ? "failed, and " : ""}could not read the text`;
+        return `${outcome === "failure" ? "failed, and " : ""}could not read the plan`;
     return [
-        verdict === "passed" && warnings.length > 0 ? "passed, with warnings" : verdict,
+        verdict === "passed" && review?.warnings.length ? "passed, with warnings" : verdict,
         found.openToStrangers === true ? OPEN_TO_STRANGERS : "",
         found.confirmedLockout === true ? CONFIRMED_LOCKOUT : "",
         found.confirmedRemoval === true ? CONFIRMED_REMOVAL : "",
@@ -179,7 +190,7 @@ function formatVerdict(found: Verdict, { warnings }: PreviewOutput, outcome?: Ou
 /** Formats a GitHub alert. `title` is trusted Markdown; `text` is untrusted, and is formatted as code. */
 function formatAlert(kind: "CAUTION" | "WARNING", title: string | undefined, text: string): string {
     const titleLines = title === undefined ? [] : [`**${title}**`, ""];
-    const truncated = truncate(text, MAX_LENGTH / 8);
+    const truncated = escapeMultiline(truncate(text, MAX_LENGTH / 8));
     // Indented text, such as a table, needs a code block to stay aligned. Other text uses inline code, which wraps.
     const body = /\n {2}/.test(truncated)
         ? formatCodeBlock(truncated)
@@ -205,7 +216,7 @@ function formatInlineCode(text: string): string {
 function formatCodeBlock(text: string, language = "text"): string {
     const fence = "`".repeat(Math.max(3, longestBacktickRun(text) + 1));
     // A quoted line must not pass for one of those that the workflow searches for.
-    const lines = text
+    const lines = escapeMultiline(text)
         .split("\n")
         .map((line) => (line === NO_CHANGES || line === NO_VISIBLE_CHANGES ? ` ${line}` : line));
     return [fence + language, ...lines, fence].join("\n");

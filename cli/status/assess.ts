@@ -1,5 +1,6 @@
 /** Builds the report of `portcullis status` from a stack's state. */
 import type { ExportedState, StateDetails } from "../../provider/engine/state/exported-state";
+import { findAttached } from "./attached";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { checkSubjects, listFindings } from "./findings";
@@ -29,10 +30,11 @@ export function assessStack(
     const owners = addUnsettled(closeExpiredServers(components, period.now), unsettled);
     const byParent = groupBy(details.state.resources, ({ parent }) => parent);
     const listChildren = (urn: string) => byParent.get(urn) ?? [];
+    const listAttached = findAttached(details.state.resources);
     return createReport(details.state.stack ?? "(empty)", period, {
         expiries: listExpiries(components, period),
         gates: owners.flatMap((owner) =>
-            owner.gates.map((gate) => reportGate(owner, gate, listChildren, period.now)),
+            owner.gates.map((gate) => reportGate(owner, gate, { listChildren, listAttached }, period.now)),
         ),
         otherAccess: listOtherAccess(details, components),
         findings: [

@@ -22,6 +22,10 @@ import { groupBy, sortBy, sortDistinct } from "../../provider/shared/group-by";
 import type { EntryReport, GateReport } from "./report";
 
 export type ListChildren = (urn: string) => readonly ExportedResource[];
+interface Lookups {
+    readonly listChildren: ListChildren;
+    readonly listAttached: (role: string) => readonly string[];
+}
 type Outputs = ExportedResource["outputs"];
 
 export const NOT_KNOWN = "secret or missing in the state";
@@ -42,7 +46,7 @@ const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
     keys: ["who has copies of these keys"],
     "sign-in": [
         SESSIONS,
-        "policies attached by hand or outside the component, and the account's other roles, users and keys",
+        "policies attached by hand or outside the stack, and the account's other roles, users and keys",
     ],
     administrators: ["who has a copy of an administrator's key", ...IN_VAULT],
     nodes: ["who has a key of the server or of a CA above it, and which CRLs Vault has"],
@@ -60,19 +64,20 @@ const UNCHECKED: Readonly<Record<string, readonly string[]>> = {
 export function reportGate(
     owner: { id: string; name: string },
     gate: Gate,
-    listChildren: ListChildren,
+    lookups: Lookups,
     now: Date,
 ): GateReport {
     const { id, title, recovery, briefRecovery = recovery } = gate;
     const kind = Object.hasOwn(UNCHECKED, id) ? id : `${parseComponentUrn(owner.id)?.type ?? ""} ${id}`;
-    const children = listChildren(owner.id)
+    const children = lookups
+        .listChildren(owner.id)
         .filter((child) => !child.isPendingDelete && !child.isExternal)
         .map((child) => ({ ...child, name: child.name.slice(owner.name.length) }));
     const toReport = (entry: Entry): EntryReport => {
         const { role, notAfter, isSecret } = entry;
         if (isSecret === true)
             return { ...toRow(entry), rights: ["[secret]"], expires: notAfter ?? "unknown" };
-        const added = describeEntry(kind, entry, children, listChildren);
+        const added = describeEntry(kind, entry, children, lookups);
         return { ...toRow(entry), ...formatRole(role), expires: notAfter ?? "never", ...added };
     };
     const entries = mergeEntries(listValidEntries(gate, now).map(toReport));
@@ -97,7 +102,7 @@ function describeEntry(
     kind: string,
     entry: Entry,
     children: readonly ExportedResource[],
-    listChildren: ListChildren,
+    { listChildren, listAttached }: Lookups,
 ): Partial<EntryReport> {
     const read = (attribute: string) => readCondition(entry.conditions[attribute]);
     const find = (suffix: string): Outputs => children.find(({ name }) => name === suffix)?.outputs ?? {};
@@ -119,7 +124,9 @@ function describeEntry(
             const role = children.find(
                 ({ type, outputs }) => type.endsWith(":Role") && outputs.name === read("role"),
             );
-            return describeRole(entry, role?.outputs ?? {}, role && listChildren(role.urn));
+            const report = describeRole(entry, role?.outputs ?? {}, role && listChildren(role.urn));
+            const otherRights = [...listAttached(role?.urn ?? ""), ...(report.otherRights ?? [])];
+            return { ...report, ...(otherRights.length > 0 && { otherRights }) };
         }
         case "administrators": {
             const { administrator: tokenTtl, administratorMax: tokenMaxTtl } = TOKEN_SECONDS;

@@ -1,10 +1,10 @@
 /** Prints a component's warnings and notes in the diagnostics of a Pulumi run, without its secret arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { canRunProviders, hasRealEngine, oncePerRun } from "../../provider/engine/classes/engine";
+import { canRunProviders, oncePerRun } from "../../provider/engine/classes/engine";
 import { keepRunning } from "../../provider/engine/classes/internals";
 import type { AccessResult } from "../../provider/shared/access/result";
 import { escapeMultiline } from "../../provider/shared/text/escape-controls";
-import { attachMark, toLogEntries, type LogEntry } from "../../provider/shared/text/marks";
+import { toLogEntries, type LogEntry } from "../../provider/shared/text/log-entries";
 import { maskArguments } from "../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "./arguments/secret-values";
 import { resolveUrn } from "./arguments/plain-values";
@@ -29,7 +29,7 @@ export function report(result: AccessResult, component: pulumi.Resource): void {
 /** Logs a refusal, which fails the run. */
 export async function logError(message: string, component?: pulumi.Resource): Promise<void> {
     const secrets = component ? await listResolvedSecrets(component) : [];
-    await send({ severity: "error", text: maskArguments(message, secrets), mark: { refused: 1 } }, component);
+    await send({ severity: "error", text: maskArguments(message, secrets) }, component);
 }
 
 const getQueue = oncePerRun(() => ({ last: Promise.resolve() }));
@@ -49,10 +49,8 @@ function log(entry: LogEntry, component: pulumi.Resource): void {
     });
 }
 
-/** Under mocks nobody reads a mark, and users' tests compare the texts. */
 function send(entry: LogEntry, component?: pulumi.Resource): Promise<void> {
-    const escaped = escapeMultiline(entry.text);
-    const text = hasRealEngine() ? attachMark({ ...entry, text: escaped }) : escaped;
+    const text = escapeMultiline(entry.text);
     if (entry.severity === "error") return pulumi.log.error(text, component);
     if (entry.severity === "warning") return pulumi.log.warn(text, component);
     return pulumi.log.info(text, component, undefined, entry.severity === "status");

@@ -8,6 +8,7 @@ import { createCoverageCheck, splitEntries } from "../shared/access/coverage";
 import { APPLIES, listAlternatives, readCondition, type Entry, type Gate } from "../shared/access/gate";
 import type { Removal } from "../shared/access/removals";
 import type { ReviewRequest } from "../shared/access/review";
+import type { Clause } from "../shared/access/statements/conditions";
 import { OPEN_TO_STRANGERS } from "../shared/access/table";
 import { formatItems } from "../shared/access/text";
 import { locatePage } from "../shared/manual";
@@ -109,23 +110,45 @@ export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRe
     }));
 }
 
+/** Lists what pins the owner at an issuer. Returns undefined unless it gives tokens to anyone. */
+function listPins(issuer: string): Pins | undefined {
+    const [, pins] = PUBLIC_ISSUERS.find(([pattern]) => pattern.test(issuer)) ?? [];
+    return (
+        pins && [
+            ...pins,
+            ...listClaims(issuer, ["owner", "optionalOwner"]).map((claim) => [claim, OWNER] as const),
+        ]
+    );
+}
+
+function toHost(issuer: string): string {
+    return issuer.toLowerCase().replaceAll(/^https:\/\/|[./]+$/g, "");
+}
+
+/** @param required the conditions that a token must meet. A key is a claim, which may follow the issuer. */
+export function admitsStrangers(issuer: string, required: readonly Clause[]): boolean {
+    const host = toHost(issuer);
+    const isPinned = ([claim, pin]: Pins[number]): boolean =>
+        required.some(
+            ({ key, values }) =>
+                key.toLowerCase().replace(`${host}:`, "") === claim &&
+                values.every((value) => pin.test(value)),
+        );
+    return listPins(host)?.some(isPinned) === false;
+}
+
 /** Returns the part of an entry in which no value pins the owner, if there is one. */
 function selectOpen(entry: Entry): Entry | [] {
     const { conditions } = entry;
-    const issuer = (readCondition(conditions.issuer) ?? "")
-        .toLowerCase()
-        .replaceAll(/^https:\/\/|[./]+$/g, "");
-    const [, pins] = PUBLIC_ISSUERS.find(([pattern]) => pattern.test(issuer)) ?? [];
+    const issuer = toHost(readCondition(conditions.issuer) ?? "");
+    const pins = listPins(issuer);
     // An entry has no subject if its role's trust policy could not be read. The gate lists that as unchecked.
     if (pins === undefined || conditions.subject === undefined) return [];
-    const owners = listClaims(issuer, ["owner", "optionalOwner"]).map((claim) => [claim, OWNER] as const);
     let open = entry;
     for (const [attribute, condition] of Object.entries(conditions)) {
         const unpinned = listAlternatives(condition).filter((alternative) => {
             const [claim, patterns] = readClaim(issuer, attribute, readCondition(alternative) ?? "");
-            return ![...pins, ...owners].some(
-                ([name, pin]) => name === claim && patterns.every((each) => pin.test(each)),
-            );
+            return !pins.some(([name, pin]) => name === claim && patterns.every((each) => pin.test(each)));
         });
         if (unpinned.length === 0) return [];
         open = restrictEntry(open, attribute, unpinned);

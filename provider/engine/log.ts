@@ -1,7 +1,7 @@
 /** Prints a provider's messages in order, without the values of secret inputs. */
 import type { Message } from "../shared/access/result";
 import { escapeMultiline } from "../shared/text/escape-controls";
-import { attachMark, toLogEntries, type LogEntry } from "../shared/text/marks";
+import { REFUSED, TEMPORARY, toLogEntries, type LogEntry } from "../shared/text/log-entries";
 import { maskArguments } from "../shared/text/mask-arguments";
 import { explicitProviderName, type Declarations } from "./declarations";
 
@@ -19,15 +19,14 @@ export function createLog(declared: Declarations, write: WriteLog) {
             pending.add(write({ ...entry, text }));
         }
     };
-    const markRefusal = (): void =>
-        void pending.add(write({ severity: "status", text: "", mark: { refused: 1 } }));
+    const markRefusal = (): void => void pending.add(write({ severity: "status", text: REFUSED }));
     return { log, markRefusal, flush: () => Promise.all(pending) };
 }
 
 /** Marks an error in place if a retry may help, because only its message reaches a fleet's rollout. */
 export function markTransient(error: unknown): unknown {
     if (!(error instanceof Error) || !hasTransientCause(error)) return error;
-    const message = attachMark({ severity: "error", text: error.message, mark: { transient: 1 } });
+    const message = `${error.message} ${TEMPORARY}`;
     return Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
 }
 

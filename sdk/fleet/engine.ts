@@ -16,7 +16,7 @@ import { createPulumiRunner } from "./pulumi-command";
 import { readStackFile, writeRunConfig } from "./stack-config";
 import { isTransient, collectFailureReasons, describeViolation, maskSecrets } from "./failures";
 import { wrapInlineProgram } from "./inline-program";
-import { isRefusalEvent, findAccessTables, findWarnings } from "./output/messages";
+import { isRefusalEvent, findWarnings, reviewRun } from "./output/messages";
 import type { AttemptOutcome } from "./rollout";
 import type { ResolvedAccount } from "./values";
 import { LIMITS } from "../../provider/shared/input/limits";
@@ -45,7 +45,7 @@ export interface AccountResult {
     readonly changes: Readonly<Record<string, number>>;
     /** The error messages, with the account's secrets redacted. Empty on success. */
     readonly reasons: readonly string[];
-    /** The tables of who gains and loses access, one for each gate that changes. Absent if there are none. */
+    /** The tables of who gains and loses access, and what the review could not read. Absent if there are none. */
     readonly accessTables?: readonly string[];
     /** The lines of those tables that name the account. */
     readonly accountLines?: readonly string[];
@@ -84,6 +84,7 @@ export async function runAccount(
     let changes: AccountResult["changes"] = {};
     let resourcesDone = 0;
     const refusals: EngineEvent[] = [];
+    const events: EngineEvent[] = [];
     const errors: string[] = [];
     const notes: DiagnosticEvent[] = [];
     const warn = (message: string): void => void notes.push({ severity: "warning", message, color: "never" });
@@ -127,6 +128,7 @@ export async function runAccount(
             warn,
         });
         const onEvent = (event: EngineEvent): void => {
+            if (event.resourcePreEvent ?? event.diagnosticEvent) events.push(event);
             if (event.summaryEvent) changes = event.summaryEvent.resourceChanges;
             if (event.resOutputsEvent) resourcesDone += 1;
             if (event.diagnosticEvent?.severity === "error") errors.push(event.diagnosticEvent.message);
@@ -152,15 +154,16 @@ export async function runAccount(
             signal.throwIfAborted();
             await stack.preview(runOptions);
             inlineProgram?.close();
+            events.length = 0;
             [notes.length, errors.length, refusals.length, resourcesDone, changes] = [noteCount, 0, 0, 0, {}];
         }
         signal.throwIfAborted();
         if (operation === "destroy") await liftDefaultProtection(runPulumi);
         await stack[operation](runOptions);
-        const tables = findAccessTables(notes);
+        const review = reviewRun(events);
         const mask = (text: string): string => maskSecrets(text, account.secrets);
-        const accessTables = tables.map(({ table }) => mask(table));
-        const accountLines = tables.flatMap(({ accountLine }) => accountLine ?? []).map(mask);
+        const [accessTables, accountLines] = [review.tables.map(mask), review.accountLines.map(mask)];
+        review.openings.forEach(warn);
         return {
             how: "succeeded",
             result: {

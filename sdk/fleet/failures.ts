@@ -2,7 +2,8 @@
 import type { PolicyEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../provider/engine/state/exported-state";
 import { redactSecrets } from "../../provider/shared/text/redaction";
-import { removeMark, splitMark } from "../../provider/shared/text/marks";
+import { removeColorCodes } from "../../provider/review/plan-text";
+import { removeRefused, TEMPORARY } from "../../provider/shared/text/log-entries";
 
 /** The generic message that the engine adds to every failure. */
 const GENERIC_FAILURE = /^(preview|update|refresh|destroy|resource operation) failed$/;
@@ -21,14 +22,9 @@ const TRANSIENT: readonly RegExp[] = [
     /Another update is currently in progress/,
 ];
 
-/** Returns whether a retry may help: every error must be transient, by its mark or by the words of a service. */
+/** Returns whether a retry may help: every error must be transient, by this package's words or by a service's. */
 export function isTransient(diagnostics: readonly string[], cause?: unknown): boolean {
-    const unmarked = diagnostics.filter(
-        (text) =>
-            !removeColorCodes(text)
-                .split("\n")
-                .some((line) => splitMark(line.trimEnd()).mark?.transient),
-    );
+    const unmarked = diagnostics.filter((text) => !text.includes(TEMPORARY));
     const reasons =
         unmarked.length < diagnostics.length
             ? listMessages(unmarked)
@@ -63,14 +59,10 @@ export function describeViolation({
     return `The ${enforcementLevel} policy ${policyName} (${policyPackName}) is violated by ${subject}: ${message}`;
 }
 
-/** Removes the engine's colour codes, such as `<{%reset%}>`. */
-export function removeColorCodes(message: string): string {
-    return message.replaceAll(/<\{%.*?%\}>/g, "");
-}
-
 /** Removes colour codes, and moves a resource's problem onto the message's first line. */
 function cleanMessage(message: string): string {
-    return removeMark(removeColorCodes(message))
+    return removeRefused(removeColorCodes(message))
+        .replace(` ${TEMPORARY}`, "")
         .replace(/ has a problem: *\n/, " has a problem: ")
         .trim();
 }

@@ -1,5 +1,5 @@
 /** Formats components' uncaught errors, which go to the Pulumi engine outside any gRPC response. */
-import { attachMark } from "../../provider/shared/text/marks";
+import { markRefused } from "../../provider/shared/text/log-entries";
 
 /** Error types that indicate a bug in this package. They keep their stack trace. */
 const BUG_ERROR_TYPES = [TypeError, RangeError, ReferenceError];
@@ -9,8 +9,7 @@ export function hideStackTraces(): void {
     const replaceStack = (error: unknown): void => {
         if (!(error instanceof Error) || BUG_ERROR_TYPES.some((ErrorType) => error instanceof ErrorType))
             return;
-        const mark = error.name === "PortcullisError" ? { refused: 1 } : undefined;
-        error.stack = attachMark({ severity: "error", text: error.message, mark });
+        error.stack = error.name === "PortcullisError" ? markRefused(error.message) : error.message;
     };
     process
         .prependListener("uncaughtException", replaceStack)

@@ -11,7 +11,7 @@ import { createComponentHandlers } from "./components";
 import { createConfiguration } from "./configuration";
 import { Empty, grpc } from "./protocol";
 import { getTypeDeclaration, parseUrn, createResourceHandlers } from "./resources";
-import { sendLog, setRootResource } from "../../provider/engine/classes/root-resource";
+import { setRootResource } from "../../provider/engine/classes/root-resource";
 import { buildServedSchema, VERSION } from "./schema";
 
 /** The same message size limit as Pulumi's own. It is large because a resource's state may hold many certificates. */
@@ -33,10 +33,7 @@ let announced: Promise<unknown> | undefined;
 
 async function announceProgram(urn: string): Promise<void> {
     if (engineAddress === undefined) return;
-    await (announced ??= Promise.all([
-        setRootResource(engineAddress, urn),
-        sendLog(engineAddress, { severity: "status", text: "", mark: { running: 1 } }),
-    ]));
+    await (announced ??= setRootResource(engineAddress, urn));
 }
 
 const handlers: UntypedServiceImplementation = {

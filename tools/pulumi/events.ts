@@ -1,6 +1,6 @@
 /** Collects the Pulumi engine's events into a report of the run, for tests and quickstarts. */
 import type { EngineEvent, OpType } from "@pulumi/pulumi/automation";
-import { removeMark } from "../../provider/shared/text/marks";
+import { removeRefused } from "../../provider/shared/text/log-entries";
 
 /** A step in an operation on one resource. */
 export interface ResourceEvent {
@@ -77,7 +77,7 @@ function parseDiagnostic({ diagnosticEvent }: EngineEvent): Diagnostic | undefin
     const { severity, message: rawMessage, urn } = diagnosticEvent;
     // The SDK's type has no `debug` severity, but the engine sends it. Drop those messages: they contain secrets.
     if (!SEVERITIES.includes(severity)) return undefined;
-    const message = removeMark(stripColours(rawMessage));
+    const message = removeRefused(stripColours(rawMessage));
     // Tests and quickstarts put their plugins on PATH on purpose, so the engine's warning about that is noise.
     if (/^using pulumi-(resource|analyzer)-\S+ from \$PATH/.test(message)) return undefined;
     return { severity, message, ...(urn && { urn }) };

@@ -14,16 +14,22 @@ import {
 import {
     hasOnlyDigest,
     identifyRole,
-    isAboutEverything,
     isStatement,
     normalizeRights,
     type Right,
     type Role,
 } from "../../../provider/shared/access/rights";
 import { applyTotalDenial } from "../../../provider/shared/access/statements/difference";
-import { digestValue } from "../../../provider/shared/canonical-json";
 import { mapValues } from "../../../provider/shared/group-by";
-import { tryParseJson } from "../../../provider/shared/json";
+import {
+    allowsEverything,
+    describeArn,
+    describeBoundary,
+    describeDocument,
+    nameBoundary,
+    selectRights,
+    type Permission,
+} from "../../../provider/shared/iam/documents";
 import { memoizeWeak } from "../../../provider/shared/memo";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
@@ -51,25 +57,7 @@ export interface PolicyInputs {
     readonly paths: Readonly<Record<"role" | "boundary", string>>;
 }
 
-/** A right, or a limit if `isDenial`. */
-interface Permission {
-    readonly right: Right;
-    readonly isDenial: boolean;
-}
-
 export const ROLE_TYPE = "aws:iam/role:Role";
-const ADMINISTRATOR_POLICY = /^arn:[\w-]+:iam::aws:policy\/AdministratorAccess$/;
-const DENYING_POLICY = /^arn:[\w-]+:iam::aws:policy\/(AWSDenyAll|AWSCompromisedKeyQuarantine)/;
-
-const listSchema = z.union([z.string().transform((value) => [value]), z.array(z.string())]);
-const statementSchema = z.looseObject({
-    Effect: z.string(),
-    Action: listSchema.optional(),
-    Resource: listSchema.optional(),
-});
-const documentSchema = z.object({
-    Statement: z.union([statementSchema.transform((one) => [one]), z.array(statementSchema)]),
-});
 
 type Bounded = Pick<RoleSettings, "permissionsBoundary">;
 
@@ -140,14 +128,14 @@ export function describeRights(policies: unknown, adoptedBoundary?: unknown): Ri
             const name = typeof arn === "string" ? arn : undefined;
             if (hasUnknown(document ?? arn)) return toUnknown("managedPolicies", label, name);
             if (document !== undefined) return describeDocument(document);
-            return { right: { name: String(arn) }, isDenial: DENYING_POLICY.test(String(arn)) };
+            return describeArn(String(arn));
         }),
         ...list(inline).flatMap(([label, document]) =>
             hasUnknown(document) ? toUnknown("inlinePolicies", label) : describeDocument(document),
         ),
         ...((boundary ?? "") === ""
             ? []
-            : describeBoundary(boundary, boundaryDocument, String(boundaryPath))),
+            : describeKnownBoundary(boundary, boundaryDocument, String(boundaryPath))),
     ]);
 }
 
@@ -161,32 +149,12 @@ function toRights(permissions: readonly Permission[]): Rights {
         rights: selectRights(permissions, false),
         ...(limits.length > 0 && { limits }),
     });
-    const isAll = (right: Right): boolean =>
-        "name" in right ? ADMINISTRATOR_POLICY.test(right.name) : isAboutEverything(right);
-    return { role, ...(role.rights?.some(isAll) === true && { hasAllRights: true }) };
+    return { role, ...(role.rights?.some(allowsEverything) === true && { hasAllRights: true }) };
 }
 
-function selectRights(permissions: readonly Permission[], wantsDenials: boolean): Right[] {
-    return normalizeRights(
-        permissions.filter(({ isDenial }) => isDenial === wantsDenials).map(({ right }) => right),
-    );
-}
-
-function nameBoundary(arn: unknown): string {
-    return typeof arn === "string" ? `the boundary ${arn}` : "the boundary";
-}
-
-/** A boundary's denials work like those of any policy. What it allows grants nothing, and only limits the rest. */
-function describeBoundary(arn: unknown, document: unknown, path: string): readonly Permission[] {
-    const name = nameBoundary(arn);
-    if (hasUnknown(document ?? arn)) return [{ right: { name, unknown: path }, isDenial: true }];
-    if (document === undefined) return [{ right: { name }, isDenial: true }];
-    const permissions = describeDocument(document);
-    const allows = selectRights(permissions, false).filter(isStatement);
-    return [
-        { right: { name: nameBoundary(undefined), allows }, isDenial: true },
-        ...permissions.filter(({ isDenial }) => isDenial),
-    ];
+function describeKnownBoundary(arn: unknown, document: unknown, path: string): readonly Permission[] {
+    if (!hasUnknown(document ?? arn)) return describeBoundary(arn, document);
+    return [{ right: { name: nameBoundary(arn), unknown: path }, isDenial: true }];
 }
 
 /** Returns whether a role has the policy by its ARN, and so without its statements. */
@@ -208,7 +176,7 @@ export function spellOutPolicies(gates: readonly Gate[], policies: readonly Stac
             // The run that could not read a policy may have dropped it from the stack.
             if (policy === undefined) return [{ right: { name: right.name }, isDenial }];
             return isDenial
-                ? describeBoundary(policy.arn, policy.document, "")
+                ? describeKnownBoundary(policy.arn, policy.document, "")
                 : describeDocument(policy.document);
         });
     const describe = ({ rights = [], limits = [] }: Role, known: readonly StackPolicy[]): Rights =>
@@ -231,25 +199,6 @@ export function spellOutPolicies(gates: readonly Gate[], policies: readonly Stac
         if (isHidden(entry)) return { ...entry, ...flags, role: whole };
         return { ...entry, ...flags, role: marked ?? whole, ...(marked && { isSecret: true }) };
     });
-}
-
-function describeDocument(policy: unknown): readonly Permission[] {
-    const document = typeof policy === "string" ? (tryParseJson(policy) ?? policy) : policy;
-    const statements = documentSchema.safeParse(document).data?.Statement;
-    if (statements === undefined)
-        return [{ right: { name: `the inline policy ${abbreviate(document)}` }, isDenial: false }];
-    return statements.map(({ Sid: _id, Effect, Action = ["*"], Resource = ["*"], ...parts }) => ({
-        right: {
-            actions: Action,
-            resources: Resource,
-            ...(Object.keys(parts).length > 0 && { proviso: { digest: abbreviate(parts), parts } }),
-        },
-        isDenial: Effect === "Deny",
-    }));
-}
-
-function abbreviate(value: unknown): string {
-    return digestValue(value).slice(0, 8);
 }
 
 /** Gives each entry that has no rights yet those of its role. */

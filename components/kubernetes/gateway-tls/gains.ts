@@ -1,9 +1,14 @@
-/** Pairs the arguments of GatewayTls that open it to others, or lengthen certificates, with their deployed values. */
+/** Compares the hosts of GatewayTls, and the arguments that expose it or lengthen certificates, with the deployed ones. */
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
-import { readField, type ListSettings, type Setting } from "../../shared/access/gains";
-import { readLifetime, readPairs, readText, type ReadValue } from "../../shared/access/setting-values";
-import type { AllowedNamespacesArgs, CertificateArgs } from "./args";
+import { readGateway } from "../../../provider/kubernetes/gateways";
+import type { Comparison } from "../../../provider/shared/access/settings";
+import { compareObjects } from "../../shared/access/differences";
+import type { ListSettings, Setting } from "../../shared/access/gains";
+import type { Context } from "../../shared/component";
+import { readPlannedChildren } from "../../shared/state/planned-children";
+import { readLifetime, readPairs, readText } from "../../shared/access/setting-values";
+import type { CertificateArgs } from "./args";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import { listDeployedPorts } from "./checks/redirects";
 import { resolveTiming } from "./renewal";
@@ -11,14 +16,10 @@ import { groupRedirects } from "./routes";
 
 const toAnnotatedDuration = (annotations: unknown): unknown =>
     Reflect.get(new Object(annotations), "cert-manager.io/duration");
-/** Reads what keeps namespaces out. */
-const readLimits: ReadValue = (allowed) =>
-    typeof allowed === "string"
-        ? { value: allowed === "All" ? [] : [`"${allowed}"`] }
-        : readPairs()(readField(allowed, "matchLabels"));
-const toAllowed = (from: unknown): unknown =>
-    readField(from, "selector") ?? readField(from, "from") ?? "None";
 
+const GATEWAY_TYPES = ["Gateway", "ListenerSet"].map(
+    (kind) => `kubernetes:gateway.networking.k8s.io/v1:${kind}`,
+);
 const LONGER = { read: readLifetime, so: "certificates last longer" };
 const EXPOSED = { lifted: "other clients may reach the listeners" };
 const PLACE = { read: readText("none"), ...EXPOSED };
@@ -27,6 +28,21 @@ const INTERNAL = {
     read: readPairs(/^[^=]*load-?balancer(?!.*=false$).*(internal|source-ranges)/i),
     ...EXPOSED,
 };
+
+/** A first deployment has nothing to compare with. */
+export async function compareHosts(
+    context: Pick<Context, "name" | "parent" | "readChildren">,
+): Promise<Comparison> {
+    const children = await context.readChildren();
+    const before = children.filter(({ suffix }) => suffix === "gateway" || suffix === "listeners");
+    if (before.length === 0) return {};
+    const types = new Set([...before.map(({ type }) => type), ...GATEWAY_TYPES]);
+    // A child that is refused or has failed has its own error.
+    const after = await Promise.all(
+        [...types].map((type) => readPlannedChildren(context, type, children)),
+    ).catch(() => [before]);
+    return compareObjects({ before, after: after.flat() }, ["metadata", "spec"], readGateway);
+}
 
 export function compareGateway(args: GatewayTlsSettings): ListSettings {
     const { listeners, certificates, annotations, infrastructure, parentGateway: parent } = args;
@@ -41,18 +57,8 @@ export function compareGateway(args: GatewayTlsSettings): ListSettings {
         const [longest] = (going.length > 0 ? going : deployed)
             .flatMap((suffix) => readChild(suffix, "spec.duration") ?? [])
             .sort((a, b) => parseDuration(String(b.value)) - parseDuration(String(a.value)));
-        const read = (path: string, convert?: typeof toAllowed) =>
+        const read = (path: string, convert?: (part: unknown) => unknown) =>
             readChild("gateway", path, convert) ?? readChild("listeners", path, convert);
-        const compareAllowed = (
-            argument: string,
-            path: string,
-            next?: AllowedNamespacesArgs,
-        ): Setting | false => {
-            const last = read(`spec.${path}.namespaces`, toAllowed);
-            if (next === undefined || (next === "Same" && last?.value !== "None")) return false;
-            const lifted = `${next === "All" ? "all" : "more"} namespaces may attach`;
-            return [argument, last, next, { read: readLimits, lifted }];
-        };
         const compareValidity = (argument: string, key: string, own: CertificateArgs = {}): Setting => {
             const seconds = pulumi
                 .output({ validity: own.validity, limits: (own.issuer ?? args.issuer).limits })
@@ -63,26 +69,13 @@ export function compareGateway(args: GatewayTlsSettings): ListSettings {
                 read("metadata.annotations", toAnnotatedDuration);
             return [argument, last, seconds, LONGER];
         };
-        const served = [read("spec.listeners")?.value].flat();
-        const findListener = (fields: object): number =>
-            served.findIndex((each) =>
-                Object.entries(fields).every(([key, value]) => readField(each, key) === value),
-            );
         return [
-            ...listeners.flatMap(({ name, hostname, port, allowedRoutes }) => {
-                // A renamed listener has its host and port. A new one is compared with the first.
-                const index =
-                    [{ hostname, port }, { name }].map(findListener).find((found) => found >= 0) ?? 0;
-                const path = `listeners.${index}.allowedRoutes`;
-                return [
-                    compareAllowed(`listeners["${name}"].allowedRoutes`, path, allowedRoutes),
-                    certificates === undefined && compareValidity("issuer.limits", name),
-                ];
-            }),
+            ...listeners.map(
+                ({ name }) => certificates === undefined && compareValidity("issuer.limits", name),
+            ),
             ...Object.entries(certificates ?? {}).map(([key, each]) =>
                 compareValidity(`certificates["${key}"].validity`, key, each),
             ),
-            compareAllowed("allowedListeners", "allowedListeners", args.allowedListeners),
             ...listDeployedPorts(children).map(
                 (last): Setting | undefined =>
                     redirect && ["redirectHttp.httpsPort", last, redirect.httpsPort, REDIRECTED],

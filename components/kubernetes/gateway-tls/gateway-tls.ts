@@ -22,7 +22,7 @@ import { reviewAnnotatedSecrets, reviewServedHosts } from "./checks/served-hosts
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
-import { compareGateway } from "./gains";
+import { compareGateway, compareHosts } from "./gains";
 import {
     buildAlerts,
     buildGateway,
@@ -76,7 +76,8 @@ export class GatewayTls extends Component {
         const certificates = declareCertificates(context);
         const gateway = declareGateway(context, certificates);
         const routes = declareRoutes(context, gateway.resource);
-        reportGains(deployed, compareWithChildren(deployed, compareGateway(settings)));
+        const hosts = { findGains: () => compareHosts(deployed) };
+        reportGains(deployed, hosts, compareWithChildren(deployed, compareGateway(settings)));
         const afterVerification = createInputGate(
             verifyWithController(context, { gateway, routes, certificates, readChildren }),
         );

@@ -226,7 +226,7 @@ export function refuseSwaps(
 /** Prints one table. A failed comparison refuses nothing here, but must not pass for one that found no gain. */
 export function reportGains(
     { kind, name, parent }: Pick<Context, "kind" | "name" | "parent">,
-    ...comparisons: readonly (Comparisons | Promise<Comparisons>)[]
+    ...comparisons: readonly (Pick<Comparisons, "findGains"> | Promise<Comparisons>)[]
 ): void {
     const title = nameComponent(kind, name);
     const toUnknown = (error: unknown): Comparison => ({
@@ -240,7 +240,7 @@ export function reportGains(
         ),
     );
     keepRunning(async () => {
-        const { gains, unknown } = mergeComparisons(await settled);
-        report(describeGains(title, gains, unknown), parent);
+        const { gains, losses, unknown } = mergeComparisons(await settled);
+        report(describeGains(title, gains, unknown, losses), parent);
     });
 }

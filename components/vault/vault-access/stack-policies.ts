@@ -17,7 +17,7 @@ import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/pol
 import { hideDeferred } from "../../shared/arguments/planned-values";
 import { quoteArgument } from "../../../provider/shared/text/naming";
 
-const POLICY_TYPE = "vault:index/policy:Policy";
+export const POLICY_TYPE = "vault:index/policy:Policy";
 
 /**
  * Maps the name of each deployed policy that is asked for to its name in this run, or to undefined if that is not

@@ -35,6 +35,8 @@ import {
     warnOfMissingPolicies,
     watchPolicies,
 } from "./stack-policies";
+import { reportGains } from "../../shared/access/gains";
+import { watchPolicyEdits } from "./policy-edits";
 import { accessSchema } from "./schema";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
 
@@ -119,6 +121,8 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             // The cast is safe: a promise is never unknown.
             listRemovals: ({ removals }) => removals as Removal[],
         });
+        const compareEdits = watchPolicyEdits(deployed, settings, opts?.dependsOn);
+        reportGains(deployed, { findGains: () => passed.then(compareEdits, () => ({})) });
         const explained = passed.then(() => explainPrerequisites(deployed, reader, settings));
         // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
         const chain = new ResourceChain(this, waitForCheck(explained, opts?.dependsOn));

@@ -4,7 +4,6 @@ import { collectStrings } from "../../engine/classes/argument-strings";
 import { keepRunning } from "../../engine/classes/internals";
 import { escapeMultiline } from "../../shared/text/escape-controls";
 import { maskArguments } from "../../shared/text/mask-arguments";
-import { escapeMarks } from "../../shared/text/marks";
 
 export type ResourceLog = (level: "info" | "warn", message: string) => void;
 
@@ -15,8 +14,7 @@ export type ResourceLog = (level: "info" | "warn", message: string) => void;
 export function createResourceLog(name: string, args: object): ResourceLog {
     const { secret, done } = collectStrings(args);
     return (level, message) => {
-        const send = () =>
-            pulumi.log[level](escapeMarks(escapeMultiline(`${name}: ${maskArguments(message, secret)}`)));
+        const send = () => pulumi.log[level](escapeMultiline(`${name}: ${maskArguments(message, secret)}`));
         // A failure to log is no reason to stop the program.
         keepRunning(() => done.then(send).catch(() => undefined));
     };

@@ -15,7 +15,7 @@ import {
     STACK_INPUT,
     NAMING_INPUT,
 } from "../engine-names";
-import { markUncaughtRefusals, announceRun } from "./announce";
+import { markUncaughtRefusals } from "./uncaught";
 import { describeAccounts } from "./deployed-accounts";
 import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
@@ -97,7 +97,6 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);
         const mergedOptions = pulumi.mergeOptions(opts, { additionalSecretOutputs: [...secrets], aliases });
-        announceRun();
         const { stackTraceLimit } = Error;
         const prepareStackTrace: unknown = Reflect.get(Error, "prepareStackTrace");
         // The SDK captures four stack traces per property to find leaked promises. With source maps, that is half the

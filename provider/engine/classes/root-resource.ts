@@ -4,7 +4,7 @@ import type * as Grpc from "@grpc/grpc-js";
 import type * as Services from "@pulumi/pulumi/proto/engine_grpc_pb";
 import type * as Messages from "@pulumi/pulumi/proto/engine_pb";
 import { PortcullisError } from "../../shared/errors";
-import { attachMark, type LogEntry } from "../../shared/text/marks";
+import type { LogEntry } from "../../shared/text/log-entries";
 import { mayGoWithoutState, WITHOUT_STATE } from "../engine-names";
 
 const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
@@ -40,7 +40,7 @@ export async function sendLog(address: string | undefined, entry: LogEntry): Pro
     const request = new LogRequest()
         .setSeverity(entry.severity === "warning" ? LogSeverity.WARNING : LogSeverity.INFO)
         .setEphemeral(entry.severity === "status")
-        .setMessage(attachMark(entry));
+        .setMessage(entry.text);
     await callEngine(address, EngineService.log, request).catch(() => {
         process.stdout.write(`${entry.severity === "warning" ? "warning: " : ""}${request.getMessage()}\n`);
     });

@@ -293,14 +293,22 @@ function formatDifference(
     const names = parts.flatMap((right) =>
         isStatement(right) ? [] : format({ ...right, name: right.name.replace(AWS_POLICY, "") }),
     );
-    const statements = parts.filter(isStatement).map((statement) => {
-        const shared = listSharedParts(statement, others)
-            .filter(({ proviso }) => change === "goes" || proviso !== undefined)
-            .map((part) => formatStatement(part, statement));
-        const words = change === "goes" ? "except" : "no longer only";
-        return format(statement) + (shared.length === 0 ? "" : `, ${words} ${shared.join("; ")}`);
-    });
+    const statements = parts.filter(isStatement).map((part) => formatPart(part, others, change, format));
     return [...(names.length === 0 ? [] : [names.join(", ")]), ...statements];
+}
+
+export function formatPart(
+    part: Right,
+    others: readonly Right[],
+    change: "comes" | "goes",
+    format: (right: Right) => string,
+): string {
+    if (!isStatement(part)) return format(part);
+    const shared = listSharedParts(part, others)
+        .filter(({ proviso }) => change === "goes" || proviso !== undefined)
+        .map((each) => formatStatement(each, part));
+    const words = change === "goes" ? "except" : "no longer only";
+    return format(part) + (shared.length === 0 ? "" : `, ${words} ${shared.join("; ")}`);
 }
 
 function toChange(

@@ -3,7 +3,7 @@ import { groupBy } from "../group-by";
 import { foldNames, joinNames } from "../text/join-names";
 import { sanitizeLine, toShortLine } from "../text/one-line";
 import { wrapText } from "../text/wrap";
-import { formatCounts, formatParagraph, LINE_WIDTH, type Counts } from "./table";
+import { formatCounts, formatParagraph, LINE_WIDTH, NOT_KNOWN, type Counts } from "./table";
 
 export interface Row {
     /** "~" is a subject that moves, which counts as a loss and as a gain. */
@@ -17,12 +17,10 @@ export interface Row {
     readonly isRemainder?: boolean;
 }
 
-export const WARNING_KINDS = ["confirmedLockout", "confirmedRemoval", "openToStrangers", "unknown"] as const;
-
 export interface Warning {
     readonly text: string;
     /** What a verdict must take from it. "unknown": it depends on a value that the preview lacks. Default: nothing. */
-    readonly kind?: (typeof WARNING_KINDS)[number];
+    readonly kind?: "confirmedLockout" | "confirmedRemoval" | "openToStrangers" | "unknown";
 }
 
 /** Without rows, unknown values and notes, a result has no table. */
@@ -65,9 +63,33 @@ export function formatTable(result: AccessResult): string | undefined {
         ...(title === undefined ? [] : [`Who gets in at ${toShortLine(title)}: ${counts}`]),
         ...(account === undefined ? [] : [`  (${sanitizeLine(account)})`]),
         ...formatDiff(rows),
-        ...(unknown.length === 0 ? [] : formatParagraph(`Not known yet: ${joinNames(unknown)}.`)),
+        ...(unknown.length === 0 ? [] : formatParagraph(`${NOT_KNOWN}: ${joinNames(unknown)}.`)),
         ...notes,
     ].join("\n");
+}
+
+export interface Table extends Counts {
+    readonly text: string;
+    readonly rows: readonly Pick<Row, "sign" | "who" | "how">[];
+    readonly accountLine?: string | undefined;
+    readonly hasUnknown?: boolean;
+}
+
+/** Reads back what `formatTable` has written. Returns undefined for any other text. */
+export function parseTable(text: string): Table | undefined {
+    const [, counts, accountLine] = /^Who gets in at .*: (.*)$(?:\n( {2}\(.*\))$)?/m.exec(text) ?? [];
+    if (counts === undefined) return undefined;
+    const rows = [...text.replaceAll(/\n[-+~] {3}/g, " ").matchAll(/^([-+~]) (.*?)(?:: (.*))?$/gm)].map(
+        ([, sign, who = "", how = ""]) =>
+            ({ sign: sign === "+" || sign === "-" ? sign : "~", who, how }) as const,
+    );
+    // A secret argument is masked wherever it stands, and so may hide a part of the heading.
+    const count = (word: string, sign: string): number =>
+        counts.includes("[secret]")
+            ? rows.filter((row) => row.sign === sign || row.sign === "~").length
+            : Number(new RegExp(`(\\d+) ${word}`).exec(counts)?.[1] ?? 0);
+    const hasUnknown = text.includes(`\n  ${NOT_KNOWN}: `);
+    return { text, rows, accountLine, hasUnknown, losses: count("lose", "-"), gains: count("gain", "+") };
 }
 
 /** A few names are easier to read, and to search for, if each is written out. */

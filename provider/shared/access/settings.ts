@@ -35,6 +35,8 @@ export interface Effect {
 
 export interface Comparison {
     readonly gains?: readonly AccessEntry[];
+    /** What leaves a list, or joins a list of limits. */
+    readonly losses?: readonly AccessEntry[];
     /** What `allowLockout` must confirm. */
     readonly swaps?: readonly Removal[];
     /** The arguments that cannot be compared. */
@@ -58,12 +60,17 @@ export function compareValues(
     if (last === undefined || next === undefined)
         return { unknown: [nameProperty(argument)], isUndecided: effect.fix !== undefined };
     const who = nameArgument(argument);
-    return { gains: listGains(who, effect, last, next), swaps: listSwaps(who, effect, last, next) };
+    return {
+        gains: listGains(who, effect, last, next),
+        losses: listLosses(who, effect, last, next),
+        swaps: listSwaps(who, effect, last, next),
+    };
 }
 
 export function mergeComparisons(all: readonly Comparison[]): Required<Comparison> {
     return {
         gains: all.flatMap(({ gains = [] }) => gains),
+        losses: all.flatMap(({ losses = [] }) => losses),
         swaps: all.flatMap(({ swaps = [] }) => swaps),
         unknown: [...new Set(all.flatMap(({ unknown = [] }) => unknown))],
         isUndecided: all.some(({ isUndecided }) => isUndecided),
@@ -88,6 +95,15 @@ function listGains(
         who: next.isSecret === true ? "[secret]" : item,
         how: `may ${may}${isDerived === true ? "" : ` (${who})`}`,
     }));
+}
+
+function listLosses(who: string, effect: Effect, last: SettingValue, next: SettingValue): AccessEntry[] {
+    if (!Array.isArray(last.value) || !Array.isArray(next.value)) return [];
+    const reversed = listGains(who, effect, next, last);
+    if (effect.may !== undefined || reversed.length === 0) return reversed;
+    const [shown, other, verb] = effect.lifted === undefined ? [last, next, "drops"] : [next, last, "adds"];
+    const items = shown.isSecret === true ? "[secret]" : joinNames(listMissing(shown.value, other.value));
+    return [{ who, how: `${verb} ${items}` }];
 }
 
 function listSwaps(

@@ -65,6 +65,9 @@ export const CONFIRMED_REMOVAL = "A removal is confirmed";
 /** The same for a rule that admits people outside the organisation. */
 export const OPEN_TO_STRANGERS = "Strangers can get in";
 
+/** Begins what a preview says of values that only the update will have. */
+export const NOT_KNOWN = "Not known yet";
+
 /** How many callers lose and gain something. One whose way in is replaced counts as both. */
 export interface Counts {
     readonly losses: number;

@@ -33,8 +33,11 @@ export function describeGains(
     title: string,
     gains: readonly AccessEntry[],
     unknown: readonly string[] = [],
+    losses: readonly AccessEntry[] = [],
 ): AccessResult {
-    return { title, rows: gains.map((gain) => ({ sign: "+", ...gain })), unknown };
+    const toRows = (sign: "+" | "-", entries: readonly AccessEntry[]) =>
+        entries.map((entry) => ({ sign, ...entry }));
+    return { title, rows: [...toRows("-", losses), ...toRows("+", gains)], unknown };
 }
 
 /** Returns the printable parts of an entry. */

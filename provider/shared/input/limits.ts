@@ -16,7 +16,6 @@ export const LIMITS = {
     settings: { kind: "settings, policies, manifests and secrets", bytes: 16 * MB },
     yaml: { kind: "YAML", bytes: 4 * MB },
     ledger: { kind: "a ledger", bytes: 64 * MB },
-    preview: { kind: "the text of a preview", bytes: 64 * MB, isLenient: true },
     // Node's longest string has 512 MB.
     state: { kind: "a stack's state, or the JSON of a preview", bytes: 500 * MB },
     response: { kind: "a service's response", bytes: 64 * MB },

@@ -15,7 +15,7 @@ import type { Registration, StackState, StoredResource } from "../state";
 import { findProtectionFailure, listForcedReplaces } from "../steps";
 import { markSecrets, revealSecrets, type Properties } from "../values";
 import type { ProviderResult } from "./contract";
-import type { LogEntry } from "../../../provider/shared/text/marks";
+import type { LogEntry } from "../../../provider/shared/text/log-entries";
 
 /** What one provider process would hold: each `Provider` of the program has its own account. */
 interface ProviderProcess {

@@ -17,6 +17,7 @@ import {
     toRole,
     toRun,
 } from "../../support/shared/components/refactored-wrapper";
+import { printRealPlan } from "../../support/review/engine";
 import { skipWherePlain } from "../../support/shared/deployment";
 import { failureOf } from "../../support/shared/secrets";
 
@@ -36,8 +37,8 @@ describe("a stack on a backend with the old layout", function () {
         const { state, gates } = assessStack(details, { now: new Date(), until: new Date() });
         return [state, ...gates.flatMap(({ entries }) => entries.map(({ who }) => who))];
     };
-    const commentOn = ({ stdout }: { stdout: string }) =>
-        formatPreviewComment({ stack: "prod", outcome: "success", output: stdout });
+    const commentOn = async (options: ReturnType<typeof toRun>) =>
+        formatPreviewComment({ stack: "prod", output: await printRealPlan(stack, options) });
 
     before(async function () {
         skipWherePlain(this);
@@ -55,10 +56,7 @@ describe("a stack on a backend with the old layout", function () {
         const confirmed = toRun(
             () => new FederatedCredentials("sso", { oidc, roles: { typo: toRole("typo") }, allowLockout }),
         );
-        assert.match(
-            commentOn(await stack.preview(confirmed)),
-            /A lock-out is confirmed\. 2 lose access, 1 gains\n/,
-        );
+        assert.match(await commentOn(confirmed), /A lock-out is confirmed\. 2 lose access, 1 gains\n/);
     });
 
     it("counts a role whose deletion was denied, until it is gone", async () => {
@@ -81,12 +79,9 @@ describe("a stack on a backend with the old layout", function () {
     });
 
     it("says in the comment what the removal of the gate closes", async () => {
-        for (const diff of [false, true]) {
-            const comment = commentOn(await stack.preview({ ...toRun(() => undefined), diff }));
-            assert.match(
-                comment,
-                /1 gate is removed[^]*Removing the FederatedCredentials `sso`\*\* disables/,
-            );
-        }
+        assert.match(
+            await commentOn(toRun(() => undefined)),
+            /1 gate is removed[^]*Removing the FederatedCredentials `sso`\*\* disables[^]*- role ada: /,
+        );
     });
 });

@@ -9,7 +9,7 @@ import { findMoto, startMoto, type RunningMoto } from "../../../tools/services/a
 import { findDebianProgram } from "../../../tools/services/shared/debian-program";
 import { putAwsCli } from "../../support/aws/aws-cli";
 import { BOT, GithubComments, PULL_REQUEST } from "../../support/fleet/github-comments";
-import { readRecordedPreview } from "../../support/fleet/previews";
+import { printPlan } from "../../support/fleet/previews";
 import {
     DOCKER,
     readJob,
@@ -21,6 +21,11 @@ import {
 } from "../../support/fleet/workflow";
 import { applyDiff, readBlock } from "../../support/shared/pages";
 import { foundOrSkip } from "../../support/shared/skip";
+
+const toPlan = (...args: Parameters<typeof printPlan>) => printPlan(...args).replaceAll("shop", "accounts");
+const GAIN = toPlan(["Who gets in at the account: 1 gains access\n+ ada"]);
+const SAME = toPlan([], { changeSummary: { same: 1 } });
+const REFUSED = toPlan(["error: a:b:C resource 'plan' has a problem: This change would lock out ada."]);
 
 describe("the workflow for pull requests", () => {
     const { on, permissions, jobs } = readWorkflow();
@@ -231,7 +236,7 @@ describe("the workflows' scripts", function () {
         github.say(BOT, "<!-- portcullis preview: other/prod -->\n\nof another project");
         github.say("write", "<!-- portcullis preview: accounts/prod -->\n\nnot ours");
         const others = readComments();
-        assert.ok((await report(readRecordedPreview("diff"))).passed);
+        assert.ok((await report(GAIN)).passed);
         assert.deepEqual([readStatus(FIRST), [...github.labels]], ["success", [LABEL]]);
         await run("push");
         assert.match(readComments(), new RegExp(`Commit ${FIRST}, merged with ${MAIN}[^]*: passed`));
@@ -242,7 +247,7 @@ describe("the workflows' scripts", function () {
         assert.match(readComments(), new RegExp(`\n### .*: out of date\n\n.*/preview ${SECOND}`));
         assert.doesNotMatch(readComments(), /passed/);
 
-        await report(readRecordedPreview("sames-diff"), "success", SECOND);
+        await report(SAME, "success", SECOND);
         assert.deepEqual(
             [readStatus(SECOND), [...github.labels], github.comments.length],
             ["success", [], 3],
@@ -254,21 +259,21 @@ describe("the workflows' scripts", function () {
     it("posts nothing of a run that a push has overtaken", async () => {
         github.commits.push(SECOND);
         github.labels.add(LABEL);
-        assert.match((await report(readRecordedPreview("sames-diff"))).log, /has moved to/);
+        assert.match((await report(SAME)).log, /has moved to/);
         assert.deepEqual([github.comments, [...github.labels]], [[], [LABEL]]);
         assert.deepEqual([readStatus(FIRST), readStatus(SECOND)], ["failure", undefined]);
     });
 
     it("posts nothing of a preview that names another project", async () => {
-        const { log } = await report(readRecordedPreview("diff").replaceAll("accounts", "other"));
+        const { log } = await report(GAIN.replaceAll("accounts", "other"));
         assert.match(log, /Set PROJECT/);
         assert.deepEqual([github.comments, readStatus(FIRST)], [[], "failure"]);
     });
 
     it("fails the status of a failed or unreadable preview, and sets the label only for an unreadable one", async () => {
         const steps = [
-            [readRecordedPreview("refused"), "failure", [], "failure"],
-            [readRecordedPreview("diff-stdout"), "success", [LABEL], "failure"],
+            [REFUSED, "failure", [], "failure"],
+            ["Previewing update (prod):\n", "success", [LABEL], "failure"],
             ["error: incorrect passphrase\n", "failure", [LABEL], "failure"],
         ] as const;
         for (const [preview, outcome, labels, status] of steps) {
@@ -280,7 +285,7 @@ describe("the workflows' scripts", function () {
 
     it("fails the status if the repository lacks the label", async () => {
         github.definedLabels.clear();
-        assert.match((await report(readRecordedPreview("diff"))).log, /create it/);
+        assert.match((await report(GAIN)).log, /create it/);
         assert.equal(readStatus(FIRST), "failure");
     });
 
@@ -288,8 +293,8 @@ describe("the workflows' scripts", function () {
         const long = "a-project-whose-name-is-too-long-for-a-label";
         const file = join(runner, "copy.yml");
         writeFileSync(file, readFileSync(WORKFLOW, "utf8").replace("PROJECT: accounts", `PROJECT: ${long}`));
-        await report(readRecordedPreview("diff"));
-        writeFileSync(join(runner, "preview.txt"), readRecordedPreview("diff").replaceAll("accounts", long));
+        await report(GAIN);
+        writeFileSync(join(runner, "preview.txt"), GAIN.replaceAll("accounts", long));
         const expressions = {
             "needs.request.outputs.commit": FIRST,
             "needs.program.result == 'success' && 'success' || 'failure'": "success",

@@ -4,6 +4,8 @@ import * as fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { escapeMultiline } from "../../../provider/shared/text/escape-controls";
 import { formatPreviewComment } from "../../../cli/fleet/preview-comment";
+import { printPlan } from "../../support/fleet/previews";
+import { declare, listSteps } from "../../support/review/plans";
 import { findPythonTool } from "../../../tools/services/shared/python";
 import { renderMarkdown } from "../../oracles/fleet/markdown";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -83,30 +85,19 @@ const awkward = fc
     .map((pieces) => `x${pieces.join("")}y`);
 
 const TYPE = "pulumi-nodejs:dynamic/outscale:ApiAccessPlan";
-/** As the engine indents what it was given. */
-const indented = (text: string, by: number): string => text.replaceAll("\n", `\n${" ".repeat(by)}`);
-
-/** What `pulumi preview` prints where each of these is somebody's text. */
+/** What `pulumi preview --json` prints where each of these is somebody's text. */
 function printed(name: string, reason: string, warning: string): string {
-    const refusal = `${TYPE} resource '${name}' has a problem: ${reason}`;
-    return `Previewing update (prod):
- +  ${TYPE} ${name} create error: ${refusal}
-Policies:
-    ❌ account-access@v0.1.0 (local: policy-pack)
-        - [mandatory] [severity: critical]  no-world-open-rule  (${TYPE}: ${name})
-          ${indented(reason, 10)}
-
-Diagnostics:
-  ${TYPE} (${name}):
-    error: ${indented(refusal, 4)}
-
-  pulumi:pulumi:Stack (gatehouse-prod):
-    warning: ${indented(warning, 4)}
-    error: preview failed
-
-Resources:
-    + 1 to create
-`;
+    const violation = {
+        policyName: "closed",
+        enforcementLevel: "mandatory",
+        resourceUrn: `urn:pulumi:a::b::${TYPE}::${name}`,
+        message: reason,
+    };
+    const steps = listSteps([], [declare("aws:iam/userLoginProfile", name, { user: name })]);
+    return printPlan([`error: ${TYPE} resource '${name}' has a problem: ${reason}`, `warning: ${warning}`], {
+        steps,
+        policyViolations: [violation],
+    });
 }
 
 /** The elements outside of code, and the words between them. */

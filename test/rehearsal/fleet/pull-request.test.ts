@@ -256,7 +256,7 @@ describe("a pull request", function () {
     });
 
     describe("with other options of `pulumi preview`", () => {
-        const PREVIEW = "pulumi preview --stack prod";
+        const PREVIEW = "pulumi preview --stack prod --json --show-sames";
         const program = async () => {
             const outputs = await accountProgram({ backupIpRanges: [`${OFFICE}/32`, "192.0.2.10/32"] })();
             const oidc = { issuer: "https://login.example.org", clientIds: ["aws"] };
@@ -289,38 +289,27 @@ describe("a pull request", function () {
             assert.match(usual.join("\n"), /passed, with warnings\. 2 gain access/);
         });
 
-        const SHOW = ["config", "full-output", "reads", "replacement-steps", "sames"].map(
+        const SHOW = ["config", "full-output", "reads", "replacement-steps", "secrets"].map(
             (name) => `--show-${name}`,
         );
         for (const flags of [
             "--color always --emoji --urns --suppress-permalink --suppress-progress --save-plan plan.json",
             `${SHOW.join(" ")} --policy-pack policy-pack --show-policy-remediations --exclude '**::other'`,
-        ].flatMap((each) => [each, `${each} --diff`])) {
+            "--debug -v 3 --logtostderr",
+        ]) {
             it(`gets the same comment with ${flags}`, async () => {
                 assert.deepEqual(listVisibleBlocks(await commentOn(`${PREVIEW} ${flags} 2>&1`)), usual);
             });
         }
 
-        it("gets the same comment with timestamps and CRLF", async () => {
-            const stamp = `while IFS= read -r line; do printf '%s %s\\r\\n' "$(date -u +%FT%T.%NZ)" "$line"; done`;
-            assert.deepEqual(
-                listVisibleBlocks(await commentOn(`${PREVIEW} --diff --color always 2>&1 | ${stamp}`)),
-                usual,
-            );
-        });
-
         for (const command of [
-            ...["--json", "--debug", "-v 3 --logtostderr", "--color raw"].map(
-                (flags) => `${PREVIEW} ${flags} 2>&1`,
-            ),
-            `PULUMI_ENABLE_STREAMING_JSON_PREVIEW=true ${PREVIEW} --json 2>&1`,
-            `${PREVIEW} --diff 2> /dev/null`,
-            `env -u CI TERM=xterm script -qec 'stty cols 120 rows 40; ${PREVIEW}' /dev/null < /dev/null`,
+            "pulumi preview --stack prod 2>&1",
+            "pulumi preview --stack prod --diff --debug 2>&1",
         ]) {
-            it(`says that it could not read the text of ${command}`, async () => {
+            it(`says that it could not read the plan of ${command}`, async () => {
                 assert.match(
                     await commentOn(command),
-                    /^### .*: could not read the text\n[^]*`pulumi preview /m,
+                    /^### .*: could not read the plan\n[^]*`pulumi preview /m,
                 );
             });
         }

@@ -1,11 +1,6 @@
-/** The recorded outputs of `pulumi preview`, and a way to compare the comments on them. */
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
-import { attachMark } from "../../../provider/shared/text/marks";
+/** Builds plans of `pulumi preview --json` from messages, and compares the comments on plans. */
 
-export function readRecordedPreview(name: string): string {
-    return readFileSync(resolve(__dirname, "../../fixtures/previews", `${name}.txt`), "utf8");
-}
+const STACK_URN = "urn:pulumi:prod::shop::pulumi:pulumi:Stack::shop-prod";
 
 /** Returns what a comment shows unfolded. Pulumi prints messages in any order, so the blocks are sorted. */
 export function listVisibleBlocks(comment: string): readonly string[] {
@@ -13,13 +8,12 @@ export function listVisibleBlocks(comment: string): readonly string[] {
     return visible.trim().split("\n\n").sort();
 }
 
-/** Returns a table's lines below their mark. Mocks print no marks, so the counts are taken from the heading. */
-export function markTable(lines: readonly string[]): readonly string[] {
-    const text = lines.join("\n");
-    const count = (pattern: RegExp): number => Number(pattern.exec(text)?.[1] ?? 0);
-    const mark = {
-        losses: count(/^Who gets in .*\b(\d+) lose/m),
-        gains: count(/^Who gets in .*\b(\d+) gain/m),
-    };
-    return attachMark({ severity: "info", text, mark }).split("\n");
+/** Returns a plan with one update. A message that begins with "warning: " or "error: " has that severity. */
+export function printPlan(messages: readonly string[], more: object = {}): string {
+    const diagnostics = messages.map((text) => ({
+        severity: /^(warning|error): /.exec(text)?.[1] ?? "info",
+        message: `${text}\n`,
+    }));
+    const steps = [{ op: "same", urn: STACK_URN }];
+    return JSON.stringify({ steps, diagnostics, changeSummary: { update: 1 }, ...more }, undefined, 4);
 }

@@ -1,7 +1,7 @@
 /** Turns results and messages into the texts that a user reads. */
 import { formatTable, type Message } from "../../../provider/shared/access/result";
 import { reviewAccess, type ReviewRequest } from "../../../provider/shared/access/review";
-import { toLogEntries, type LogEntry } from "../../../provider/shared/text/marks";
+import { toLogEntries, type LogEntry } from "../../../provider/shared/text/log-entries";
 
 export function printReview(request: ReviewRequest) {
     const { results, changes: _changes, ...review } = reviewAccess(request);

@@ -1,5 +1,6 @@
 /** Finds what the role, AppRoles and policies that VaultPki takes over have, and the program lacks. */
 import type { Removal } from "../../../../provider/shared/access/removals";
+import { parsePolicyText } from "../../../../provider/vault/access/policy-text";
 import { findLostValues, UNSET_TOKEN_FIELDS } from "../../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../../ownership/reader";
 import { buildAppRoleFields } from "../auth/app-role";
@@ -55,9 +56,9 @@ export function listPkiRemovals(
 
 /** Pairs each word of a policy's rules with the rule's path, so that layout, order and comments do not count. */
 function splitPolicy(text: unknown): { policy: string[] } {
-    const code = String(text).replaceAll(/(^|\s)(#|\/\/).*/g, "");
-    const words = code
-        .split(/\bpath\s*(?=")/)
-        .map((rule) => rule.match(/"[^"]*"|\b(?!capabilities)\w+/g) ?? []);
-    return { policy: words.flatMap(([path = "", ...rest]) => rest.map((word) => `${word} on ${path}`)) };
+    const rules = parsePolicyText(typeof text === "string" ? text : "");
+    const words = rules?.flatMap(({ path, capabilities, constraints }) =>
+        [...capabilities.map((each) => `"${each}"`), ...constraints].map((word) => `${word} on "${path}"`),
+    );
+    return { policy: words ?? ["rules that could not be read"] };
 }

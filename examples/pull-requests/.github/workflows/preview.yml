@@ -149,10 +149,13 @@ jobs:
             echo "::error::pulumi-portcullis is not built, because this job runs no install scripts. Install a tarball: see its docs/start/install.md."
             exit 1
           fi
+      # The plan has the resources. The log of events adds the policy violations and the stack's outputs.
       - name: Preview
         run: >-
           docker exec --env-file <(env | grep -e ^CI= -e ^AWS_) --env-file "$RUNNER_TEMP/secret.env" program
-          pulumi preview --stack "$STACK" --policy-pack policy-pack --color never --non-interactive 2>&1
+          sh -c 'events="$(mktemp)"; PULUMI_DEBUG_COMMANDS=true
+          pulumi preview --stack "$0" --policy-pack policy-pack --json --show-sames --event-log "$events" --non-interactive;
+          status=$?; cat "$events"; exit $status' "$STACK" 2>&1
           | tee "$RUNNER_TEMP/preview.txt"
       - name: Explain a missing preview
         if: failure()

@@ -72,7 +72,7 @@ describe("large input", function () {
     });
 
     it("refuses too much on standard input", async () => {
-        assertRefused(await run(COMMENT, Buffer.alloc(70_000_000)), /Standard input is larger than 64 MB/);
+        assertRefused(await run(COMMENT, Buffer.alloc(530_000_000)), /Standard input is larger than 500 MB/);
     });
 
     it("refuses to read standard input for two flags", async () => {
@@ -103,7 +103,7 @@ describe("large input", function () {
 
     it("decodes standard input as PowerShell writes it", async () => {
         const piped = SAVED_FORMS["UTF-16 with a mark and CRLF"](
-            "Previewing update (prod):\nResources:\n    3 unchanged\n",
+            '{\n    "changeSummary": { "same": 3 }\n}\n',
         );
         assert.match((await run(COMMENT, piped)).out, /passed\n\nNo resource would change\./);
     });

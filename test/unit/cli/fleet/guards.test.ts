@@ -161,10 +161,7 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
     duringOperation = ({ onEvent }) => {
         const notes = [
             ["warning", `Check ${SECRET}.`],
-            [
-                "info",
-                `[portcullis lines=2]\nWho gets in at the account: 1 unchanged\n  ${SECRET}  from anywhere`,
-            ],
+            ["info", `Who gets in at the account: 1 unchanged\n  ${SECRET}  from anywhere`],
         ] as const;
         for (const [severity, message] of notes)
             onEvent?.({ sequence: 0, timestamp: 0, diagnosticEvent: { severity, message, color: "never" } });
@@ -181,7 +178,7 @@ test("encrypts a secret setting, passes it in no argument, and masks it in warni
 
 test.each([
     [{}, "transient"],
-    [{ diagnosticEvent: { severity: "info", message: "[portcullis refused]" } }, "refused"],
+    [{ diagnosticEvent: { severity: "info", message: "(Refused by Portcullis.)" } }, "refused"],
     [{ policyEvent: { enforcementLevel: "mandatory", message: "HTTP 503" } }, "refused"],
 ])("an error that quotes HTTP 503, after %j, is %s", async (event, outcome) => {
     duringOperation = ({ onEvent }) => {

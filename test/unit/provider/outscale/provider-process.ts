@@ -11,7 +11,7 @@ import { parseTypeToken } from "../../../../sdk/testing/resource-types";
 import { exportResources, type Registration, type StoredResource } from "../../../../sdk/testing/state";
 import { revealSecrets } from "../../../../sdk/testing/values";
 import { formatEntry } from "../../../support/shared/results";
-import type { LogEntry } from "../../../../provider/shared/text/marks";
+import type { LogEntry } from "../../../../provider/shared/text/log-entries";
 
 export type Connect = () => OutscaleApi;
 

@@ -1,7 +1,7 @@
 /** What an error says stays as it was written. */
 import { expect, jest, test } from "@jest/globals";
 import { RunError } from "@pulumi/pulumi";
-import { markUncaughtRefusals } from "../../../../provider/engine/classes/announce";
+import { markUncaughtRefusals } from "../../../../provider/engine/classes/uncaught";
 import { invalidInput, PortcullisError } from "../../../../provider/shared/errors";
 
 test("keeps its message, where Pulumi's SDK would write its own properties in front", () => {
@@ -27,7 +27,7 @@ test("is marked once as a refusal if it ends the program, unlike a bug", () => {
     const errors = [invalidInput("region", "Invalid region.", "Correct it."), new TypeError("A bug.")];
     for (const error of errors) for (const listener of listeners) Reflect.apply(listener, process, [error]);
     expect(errors.map(({ message }) => message)).toEqual([
-        "region: Invalid region. Correct it. [portcullis refused]",
+        "region: Invalid region. Correct it.\n(Refused by Portcullis.)",
         "A bug.",
     ]);
 });

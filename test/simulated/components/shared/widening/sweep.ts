@@ -1,7 +1,7 @@
 /** What the sweep of widening changes knows about a component, and how it reads the comment on a preview. */
 import { formatPreviewComment } from "../../../../../cli/fleet/preview-comment";
 import type { DeployOptions, Preview } from "../../../../../sdk/testing";
-import { markTable } from "../../../../support/fleet/previews";
+import { printPlan } from "../../../../support/fleet/previews";
 
 type Changes = object | (() => object);
 
@@ -27,22 +27,7 @@ export const CHECK = { "protect allowLockout": "They only decide what is refused
 
 /** Returns the heading of the comment on a mocked preview, and the `+` rows and warnings that it shows unfolded. */
 export function commentOn({ messages, warnings }: Pick<Preview, "messages" | "warnings">) {
-    const marked = messages.flatMap((text) =>
-        /^Who gets in/m.test(text) ? markTable(text.split("\n")) : text,
-    );
-    const lines = ["[portcullis running]", ...marked, ...warnings.map((text) => `warning: ${text}`)]
-        .join("\n")
-        .split("\n");
-    const output = [
-        "Previewing update (prod):",
-        "",
-        "Diagnostics:",
-        "  pulumi:pulumi:Stack (shop-prod):",
-        ...lines.map((line) => `    ${line}`),
-        "",
-        "Resources:",
-        "    ~ 1 to update",
-    ].join("\n");
+    const output = printPlan([...messages, ...warnings.map((text) => `warning: ${text}`)]);
     const [visible = ""] = formatPreviewComment({ stack: "prod", outcome: "success", output }).split(
         "<details>",
     );

@@ -1,8 +1,8 @@
 /** The tables and warnings that a fleet's report takes from the engine's messages. */
 import { expect, test } from "@jest/globals";
 import type { DiagnosticEvent } from "@pulumi/pulumi/automation";
-import { findAccessTables, findWarnings } from "../../../../../sdk/fleet/output/messages";
-import { attachMark, toLogEntries } from "../../../../../provider/shared/text/marks";
+import { findWarnings, reviewRun } from "../../../../../sdk/fleet/output/messages";
+import { toLogEntries } from "../../../../../provider/shared/text/log-entries";
 
 const STACK = "urn:pulumi:shop::gates::pulumi:pulumi:Stack::gates-shop";
 const COMPONENT = "urn:pulumi:shop::gates::portcullis:index:VaultCluster::vault";
@@ -15,7 +15,7 @@ test("names the component of each warning, and leaves out notes, repeats and the
     const events = [
         createEvent("warning", "using pulumi-language-nodejs from $PATH at /usr/bin/pulumi-language-nodejs"),
         createEvent("warning", "This change might lock out ada.", COMPONENT),
-        createEvent("warning", "This change might lock out ada. [portcullis unknown]", COMPONENT),
+        createEvent("warning", "This change might lock out ada.", COMPONENT),
         createEvent("warning", "Hand in the certificates.", STACK),
         createEvent("info", "Who gets in at the account: 1 unchanged", COMPONENT),
         createEvent("info", "warning: Only a note."),
@@ -26,20 +26,24 @@ test("names the component of each warning, and leaves out notes, repeats and the
     ]);
 });
 
-test.each([undefined, 'With the provider "eu":'])(
-    "finds a table and its account by its mark, after %j",
-    (source) => {
-        const result = {
-            title: "x",
-            account: "account 1",
-            rows: [{ sign: "+", who: "ada", how: "" }],
-        } as const;
-        const entries = toLogEntries(
-            [result, "Who gets in at y: 1 gains access\n+ eve", "[portcullis lines]\n+ eve"],
-            source,
-        );
-        expect(findAccessTables(entries.map((entry) => createEvent("info", attachMark(entry))))).toEqual([
-            { table: entries[0]?.text, accountLine: "  (account 1)" },
-        ]);
-    },
-);
+test.each([undefined, 'With the provider "eu":'])("finds a table and its account after %j", (source) => {
+    const result = {
+        title: "x",
+        account: "account 1",
+        rows: [{ sign: "+", who: "ada", how: "" }],
+    } as const;
+    const entries = toLogEntries([result, "A note.\n+ eve"], source);
+    expect(
+        reviewRun(
+            entries.map(({ text }) => ({
+                sequence: 0,
+                timestamp: 0,
+                diagnosticEvent: createEvent("info", text),
+            })),
+        ),
+    ).toEqual({
+        tables: [entries[0]?.text],
+        accountLines: ["  (account 1)"],
+        openings: [],
+    });
+});

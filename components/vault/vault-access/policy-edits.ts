@@ -1,0 +1,59 @@
+/** Prints what groups and workloads gain and lose if the stack edits a `vault.Policy` that they have. */
+import type * as pulumi from "@pulumi/pulumi";
+import { listDeclared } from "../../../provider/engine/classes/internals";
+import type { Comparison } from "../../../provider/shared/access/settings";
+import { grantInputs, type Reader } from "../../../provider/shared/grants/grant";
+import { toText } from "../../../provider/shared/grants/stack";
+import { POLICIES } from "../../../provider/vault/access/policies";
+import { compareObjects } from "../../shared/access/differences";
+import { resolvePlanned } from "../../shared/arguments/planned-values";
+import type { Context } from "../../shared/component";
+import { findDependencies } from "../../shared/output-dependencies";
+import { readRegistered, watchNeighbours } from "../../shared/state/stack-policies";
+import { listKnown, type PlannedSettings } from "./planned";
+import { normalizePolicies, type AccessSettings } from "./settings";
+import { POLICY_TYPE } from "./stack-policies";
+
+/** Call it in the component's constructor. Nothing may wait for the comparison: a policy may depend on the component. */
+export function watchPolicyEdits(
+    { parent, readResources }: Pick<Context, "parent" | "readResources">,
+    settings: AccessSettings,
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
+): () => Promise<Comparison> {
+    const readNeighbours = watchNeighbours(parent, [POLICY_TYPE], dependsOn);
+    return async () => {
+        const deployed = await readResources(POLICY_TYPE);
+        if (deployed.length === 0) return {};
+        // The cast is safe: only the settings' inputs can be unknown, or secret.
+        const holders = listHolders((await resolvePlanned(settings)).nonSecret as PlannedSettings);
+        const listOf = (name: unknown) =>
+            holders.filter(({ policies }) => policies.includes(toText(name).toLowerCase()));
+        const before = deployed.filter(({ outputs }) => listOf(outputs.name).length > 0);
+        if (before.length === 0) return {};
+        const sources = [...(await findDependencies(settings)), ...listDeclared(parent, POLICY_TYPE)];
+        const planned = [
+            ...(await readNeighbours()),
+            ...(await readRegistered([...new Set(sources)], [POLICY_TYPE])),
+        ];
+        const after = before.map(
+            (last) =>
+                planned.find(({ urn, outputs }) => urn === last.urn && outputs.name === last.outputs.name) ??
+                last,
+        );
+        const read: Reader = (policy) =>
+            listOf(policy.inputs.name)
+                .flatMap(({ label }) =>
+                    grantInputs({ place: "", key: label, label }, policy)(POLICIES, "policy"),
+                )
+                .map((grant) => ({ ...grant, policy: toText(policy.inputs.name) }));
+        return compareObjects({ before, after }, ["name", "policy"], read);
+    };
+}
+
+function listHolders({ people, clusters }: PlannedSettings) {
+    const roles = clusters.flatMap((cluster) => cluster.roles);
+    return [
+        ...(people?.groups ?? []),
+        ...roles.map((role) => ({ ...role, label: `${role.namespace}/${role.serviceAccount}` })),
+    ].map(({ label, policies }) => ({ label, policies: normalizePolicies(listKnown(policies)) }));
+}
