@@ -17,6 +17,7 @@ import type { Scope } from "./scope";
 import { refusedDestroy } from "./vault/refused-destroy";
 import { signatures } from "./vault/signatures";
 import { snapshotRestore, snapshotSave } from "./vault/snapshot-openbao";
+import { reviewGrowth, reviewSpeed } from "./review";
 import { statusGrowth, statusSpeed } from "./status";
 import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
@@ -42,6 +43,8 @@ const BENCHMARKS: readonly Benchmark[] = [
     accessExplain,
     statusSpeed,
     statusGrowth,
+    reviewSpeed,
+    reviewGrowth,
     ecCertificates,
     rsaCertificates,
     signatures,
