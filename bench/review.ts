@@ -36,14 +36,20 @@ export const reviewGrowth: Benchmark = {
 
 /** Writes a plan of roles, policies, attachments and queues, in which one policy of a hundred is edited. */
 async function preparePlan(scope: Scope, resourceCount: number) {
-    const assumeRolePolicy = toDocument({ Action: "sts:AssumeRole", Principal: { Service: "ec2.amazonaws.com" } });
+    const assumeRolePolicy = toDocument({
+        Action: "sts:AssumeRole",
+        Principal: { Service: "ec2.amazonaws.com" },
+    });
     const declareAll = (edited: string) =>
         Array.from({ length: resourceCount / 4 }, (_, index) => {
             const [name, Action] = [`app-${index}`, index % 100 === 0 ? edited : "s3:GetObject"];
             return [
                 declare("aws:iam/role", name, { name, assumeRolePolicy }),
                 declare("aws:iam/policy", name, { name, policy: toDocument({ Action, Resource: "*" }) }),
-                declare("aws:iam/rolePolicyAttachment", name, { role: name, policyArn: `${ACCOUNT}:policy/${name}` }),
+                declare("aws:iam/rolePolicyAttachment", name, {
+                    role: name,
+                    policyArn: `${ACCOUNT}:policy/${name}`,
+                }),
                 declare("aws:sqs/queue", name, { name }),
             ];
         }).flat();

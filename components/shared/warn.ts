@@ -22,7 +22,7 @@ export function inform(message: string, component: pulumi.Resource, { isProgress
 /** Logs a result's table and its warnings. */
 export function report(result: AccessResult, component: pulumi.Resource): void {
     // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
-    for (const entry of toLogEntries(result))
+    for (const entry of toLogEntries({ ...result, isPartial: true }))
         if (entry.severity === "warning" || canRunProviders()) log(entry, component);
 }
 

@@ -32,6 +32,8 @@ export interface AccessResult {
     readonly rows?: readonly Row[];
     /** How many callers neither lose nor gain anything. */
     readonly unchanged?: number;
+    /** Whether other resources of the stack may change what these callers have. Default: false. */
+    readonly isPartial?: boolean;
     /** What decides access, and cannot be seen. With any, the rows may be incomplete. */
     readonly unknown?: readonly string[];
     /** The lines below the rows, wrapped and indented. */
@@ -59,8 +61,9 @@ export function formatTable(result: AccessResult): string | undefined {
     const counts =
         formatCounts({ ...countRows(rows), unchanged }) ||
         (unknown.length > 0 ? "not known yet" : "no change");
+    const scope = result.isPartial === true && unchanged > 0 ? " by this component" : "";
     return [
-        ...(title === undefined ? [] : [`Who gets in at ${toShortLine(title)}: ${counts}`]),
+        ...(title === undefined ? [] : [`Who gets in at ${toShortLine(title)}: ${counts}${scope}`]),
         ...(account === undefined ? [] : [`  (${sanitizeLine(account)})`]),
         ...formatDiff(rows),
         ...(unknown.length === 0 ? [] : formatParagraph(`${NOT_KNOWN}: ${joinNames(unknown)}.`)),

@@ -10,7 +10,7 @@ import type { DeployedTrust } from "./deployed-trust";
 import { isOfSameAuthority } from "./lists";
 
 const WIDER = { so: "the next intermediate may issue for more" };
-const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust" };
+const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust", isPart: true };
 const ROOT_KEY = { read: readList(), may: "use the root's key" };
 const REVOKED = { read: readList(), may: "be accepted again" };
 const RANGES = { read: (ranges: unknown = LOOPBACK) => readList()(ranges), ...WIDER };

@@ -37,6 +37,9 @@ const UNORDERED_LISTS = new Set([
     "protect",
 ]);
 const TESTED_ELSEWHERE = [
+    // They exclude the trusted session of the program here: the last test of this file.
+    "AccountMfa addresses",
+    "AccountMfa expiringKeys.expire",
     // It excludes the made authority of the program here: account-mfa/issuer.test.ts.
     "AccountMfa authority.certificates",
     // They need signed lists: offline-authority/trust.test.ts.
@@ -116,4 +119,15 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
             { numRuns: 8, endOnFailure: true },
         );
     });
+});
+
+test("AccountMfa without certificates declares the same in any order", async () => {
+    const addresses = Object.entries({ office: ["198.51.100.7"], runner: ["203.0.113.9"] });
+    const expire = Object.entries({ ABCDEFGHIJ0123456789: "80d", KLMNOPQRST0123456789: "70d" });
+    const declareIn = (order: <T>(list: T[]) => T[]) =>
+        declared("AccountMfa", {
+            addresses: Object.fromEntries(order(addresses)),
+            expiringKeys: { maxAccessKeyExpiration: "90d", expire: Object.fromEntries(order(expire)) },
+        });
+    expect(await declareIn((list) => list.toReversed())).toEqual(await declareIn((list) => list));
 });

@@ -22,7 +22,8 @@ export const NO_VALUE_ALLOWED: Readonly<Record<string, string>> = {
     "^VaultBackup\\.pod\\.(labels|annotations|env|nodeSelector)\\.": "The pods go without the entry.",
     "\\.alerts\\.ruleLabels\\.": "Pulumi leaves out a label without a value.",
     "^CertIssuers\\.certManager\\.values\\.": "The chart uses its default.",
-    "^AccountMfa\\.trustedSession\\.expire\\.": "A key that never expires still blocks the session.",
+    "^AccountMfa\\.(trustedSession|expiringKeys)\\.expire\\.":
+        "A key that never expires still blocks the session.",
     "^VaultMonitoring\\.(certificates|revocationLists|secretIds)\\.":
         "A certificate or a list may be unsigned, and a secret id may never expire.",
 };
@@ -48,7 +49,7 @@ export const UNTRIED: Readonly<Record<string, string>> = {
         "It is only passed on to a part, where it is tried.",
     "^ProductionVault\\.folder$": "It needs files, which production-vault.test.ts has.",
     "^OfflineAuthority\\.(mode|intermediate\\.request)$": "It is another PKI, with other keys.",
-    "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|trustedSession\\.remove)$":
+    "^AccountMfa\\.(authority\\.(certificates|issuer|privateKeyPem|privateKeyFile)|clients\\.\\*\\.\\w+Pem|protect|operator|defaultRule|knownRules|expiringKeys\\.(expire|remove)|trustedSession\\.remove)$":
         "It names keys or rules of the account, which test/rehearsal/outscale changes on the real engine.",
 };
 

@@ -240,7 +240,7 @@ test("a role may come while another goes, unless that one is protected", async (
     const state = await deployFirst(saml());
     const merged = saml({ admin: {}, viewer: {} });
     expect((await deploy(state, merged)).printed).toMatch(
-        /1 loses access, 1 gains, 1 unchanged - role reader/,
+        /1 loses access, 1 gains, 1 unchanged by this component - role reader/,
     );
     expect((await deploy(state, extend(merged, { protect: ["reader"] }))).refusal).toMatch(
         /lock out reader[^]*`formerNames`/,

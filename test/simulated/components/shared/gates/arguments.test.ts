@@ -104,7 +104,8 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         guarded: `authority.{commonName,organization,keyAlgorithm,validity,renewBefore,privateKeyPem} operator
             authority.privateKeyFile.{path,passphraseVariable} clients.*.{csrPem,keyAlgorithm,validity,renewBefore,privateKeyPem}
             accessKeys.*.{userName,expirationDate,lifetime,rotateBefore,overlap,state,adoptId}
-            trustedSession.{maxAccessKeyExpiration,expire,remove}`,
+            trustedSession.{maxAccessKeyExpiration,expire,remove} addresses secureMode
+            expiringKeys.{maxAccessKeyExpiration,expire,remove}`,
         inert: `protect.*.{client,sourceIp,name,certificatePem,authorityPems} rules.*.description accessKeys.*.tag
             profiles.*.{holder,accessKey,client,path,region,endpoint,adopt}
             bundles.*.{password,encryption,friendlyName,iterations} deletionProtection inUse allowLockout`,

@@ -193,7 +193,7 @@ test("one move among 25 roles takes two lines", async () => {
         return declare("FederatedCredentials", { roles: Object.fromEntries(roles), protect: [] });
     };
     expect((await tryPullRequest(declareRoles("main"), declareRoles("trunk"))).text.split("\n")).toEqual([
-        'Who gets in at AWS sign-in "gate": 1 loses access, 1 gains, 24 unchanged',
+        'Who gets in at AWS sign-in "gate": 1 loses access, 1 gains, 24 unchanged by this component',
         "~ role app7: refs/heads/main → refs/heads/trunk",
     ]);
 }, 60_000);

@@ -201,11 +201,15 @@ const below = (parentGateway: object) => ({ gatewayClassName: undefined, parentG
 const GatewayTls: Sweep = {
     base: () => LEAST,
     widens: {
-        "listeners.*.allowedRoutes": [{}, one({ allowedRoutes: "All" }), 'drops "Same", so all namespaces'],
+        "listeners.*.allowedRoutes": [
+            {},
+            one({ allowedRoutes: "All" }),
+            "shop.priv.example.org: routes from all namespaces",
+        ],
         allowedListeners: [
             { allowedListeners: { matchLabels: { team: "shop", stage: "prod" } } },
             { allowedListeners: { matchLabels: { stage: "prod" } } },
-            "drops team=shop",
+            "listener sets from namespaces with stage=prod",
         ],
         "certificates.*.validity": [certificate({ validity: "7d" }), certificate({}), "from 7d to 90d"],
         "issuer.limits.leafLifetime": [limited("7d"), limited("30d"), "from 7d to 30d"],
