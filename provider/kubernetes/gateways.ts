@@ -6,56 +6,55 @@ import { joinNames } from "../shared/text/join-names";
 
 const GATEWAY = /^kubernetes:gateway\.networking\.(x-)?k8s\.io\/\w+:(Gateway|X?ListenerSet)$/;
 const NAME_LABEL = "kubernetes.io/metadata.name";
-const ALL = "all namespaces";
 
-/** Returns one text for each namespace that a selector names, or one for the whole selector. */
-function listSelected(selector: unknown): readonly string[] {
+/** Returns the requirements that a namespace must meet. A single list of values is taken apart, one for each value. */
+function listSelections(selector: unknown): readonly (readonly string[])[] {
     const { matchLabels, matchExpressions } = toProperties(selector);
-    const terms = [
-        ...Object.entries(toProperties(matchLabels)).map(([key, value]) => ({
-            key,
-            operator: "In",
-            values: [value],
-        })),
-        ...toList(matchExpressions).map(toProperties),
-    ].map(({ key, operator, values }) => ({
-        key: toText(key),
-        operator: toText(operator),
-        values: toList(values).map(toText).sort(),
+    const labels = Object.entries(toProperties(matchLabels)).map(([key, values]) => ({
+        key,
+        operator: "In",
+        values,
     }));
-    const [first] = terms;
-    if (first === undefined) return [ALL];
-    if (terms.length === 1 && first.operator === "In")
-        return first.values.map((value) =>
-            first.key === NAME_LABEL ? `the namespace ${value}` : `namespaces with ${first.key}=${value}`,
-        );
-    const texts = terms.map(({ key, operator, values }) =>
-        operator === "In" ? `${key}=${values.join("|")}` : `${key} ${operator} ${values.join("|")}`.trim(),
+    const terms = [...labels, ...toList(matchExpressions).map(toProperties)].map(
+        ({ key, operator, values }) => ({
+            start: operator === "In" ? `${toText(key)}=` : `${toText(key)} ${toText(operator)} `,
+            values: toList(values).map(toText).sort(),
+        }),
     );
-    return [`namespaces with ${joinNames(texts.sort())}`];
+    const [first] = terms;
+    if (terms.length === 1 && first?.start.endsWith("=") === true)
+        return first.values.map((value) => [first.start + value]);
+    return [terms.map(({ start, values }) => (start + values.join("|")).trim()).sort()];
+}
+
+function formatSelection(requirements: readonly string[]): string {
+    if (requirements.length === 0) return "all namespaces";
+    const text = joinNames(requirements);
+    const isName = requirements.length === 1 && text.startsWith(`${NAME_LABEL}=`);
+    return isName ? `the namespace ${text.slice(NAME_LABEL.length + 1)}` : `namespaces with ${text}`;
 }
 
 function listAttaching(value: unknown) {
     const { what, place, own, namespaces, defaultFrom } = toProperties(value);
     const { from = defaultFrom, selector } = toProperties(namespaces);
-    const sources =
-        from === "Selector"
-            ? listSelected(selector)
-            : from === "All"
-              ? [ALL]
-              : from === "Same"
-                ? [`the namespace ${toText(own)}`]
-                : [];
-    return sources.map((source) => ({
-        source,
-        place,
-        how: `${toText(what)} from ${source}${toText(place)}`,
-    }));
+    const selectors = new Map([
+        ["All", {}],
+        ["Same", { matchLabels: { [NAME_LABEL]: own } }],
+        ["Selector", selector],
+    ]);
+    return (selectors.has(toText(from)) ? listSelections(selectors.get(toText(from))) : []).map(
+        (requirements) => ({
+            requirements,
+            scope: toText(what) + toText(place),
+            how: `${toText(what)} from ${formatSelection(requirements)}${toText(place)}`,
+        }),
+    );
 }
 
 const ATTACHING = createFactKind(
     listAttaching,
-    (wide, narrow) => wide.source === ALL && wide.place === narrow.place,
+    (wide, narrow) =>
+        wide.scope === narrow.scope && wide.requirements.every((each) => narrow.requirements.includes(each)),
 );
 
 function describeListener({ port, protocol, tls, allowedRoutes }: Properties, own: unknown): unknown {

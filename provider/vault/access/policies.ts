@@ -89,7 +89,8 @@ function listBeyond(path: string, own: Rules, others: Rules, sign: "+" | "-"): r
 /** Returns the rules that apply to all of a path, or of a pattern. */
 function findRules(rules: Rules, path: string) {
     const exact = rules.get(path);
-    if (exact) return exact;
+    // Vault takes a `*` within a path literally, which its author hardly means. So such a rule is shown as it is written.
+    if (exact !== undefined || /\*./.test(path)) return exact ?? [];
     const [best = ""] = [...rules.keys()]
         .filter((pattern) => includesPath(pattern, path))
         .sort(compareSpecificity);

@@ -45,6 +45,9 @@ const gateway = (...listeners: object[]) => [
     }),
 ];
 const ALL = { allowedRoutes: { namespaces: { from: "All" } } };
+const labelled = (matchLabels: object) => ({
+    allowedRoutes: { namespaces: { from: "Selector", selector: { matchLabels } } },
+});
 const among = (...values: string[]) => ({
     allowedRoutes: {
         namespaces: {
@@ -84,6 +87,12 @@ test.each<[string, Declared[], Declared[], string[]]>([
         held({}),
         held({ a: "deny" }),
         ["- group ops: limited by a denial of a (policy shop)"],
+    ],
+    [
+        "a star within a path",
+        held({ "a*": "read" }),
+        held({ "a*": "read", "a*/b": "read" }),
+        ["+ group ops: read a*/b (policy shop)"],
     ],
     ["a rule that moves", held({ a: "read" }), [policy({ a: "read" }, "other"), group("other")], []],
     ["a policy that nobody here has", [], [policy({ a: "read" })], ["+ policy shop: read a"]],
@@ -152,6 +161,12 @@ test.each<[string, Declared[], Declared[], string[]]>([
         gateway(),
         gateway({ hostname: undefined, protocol: "HTTP", port: 80 }),
         ["+ any host: routes from the namespace edge (HTTP on port 80)"],
+    ],
+    [
+        "a selector with one label less",
+        gateway(labelled({ team: "a", stage: "prod" })),
+        gateway(labelled({ team: "a" })),
+        ["+ shop.example.org: routes from namespaces with team=a"],
     ],
     ["a renamed listener", gateway(ALL), gateway({ ...ALL, name: "b" }), []],
 ])("%s", (_what, before, after, lines) => {

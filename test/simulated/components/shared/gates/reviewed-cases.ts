@@ -232,7 +232,7 @@ export const WIDENING: readonly Widening[] = [
         title: "Rename a listener, and select its namespaces by one label instead of two",
         before: listeners({ ...SHOP, allowedRoutes: { matchLabels: { team: "shop", stage: "prod" } } }),
         after: listeners({ ...SHOP, name: "shop-https", allowedRoutes: { matchLabels: { team: "shop" } } }),
-        telling: /drops stage=prod/,
+        telling: /routes from namespaces with team=shop$/,
     },
     {
         title: "Read the trusted roots from an output that also has another environment's root",
