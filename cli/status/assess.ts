@@ -1,6 +1,6 @@
 /** Builds the report of `portcullis status` from a stack's state. */
 import type { ExportedState, StateDetails } from "../../provider/engine/state/exported-state";
-import { findAttached } from "./attached";
+import { findAttached } from "../../provider/aws/access/attached";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
 import { checkSubjects, listFindings } from "./findings";

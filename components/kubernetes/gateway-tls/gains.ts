@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { readGateway } from "../../../provider/kubernetes/gateways";
 import type { Comparison } from "../../../provider/shared/access/settings";
-import { compareObjects } from "../../shared/access/differences";
+import { compareObjects } from "../../shared/drift/differences";
 import type { ListSettings, Setting } from "../../shared/access/gains";
 import type { Context } from "../../shared/component";
 import { readPlannedChildren } from "../../shared/state/planned-children";

@@ -244,7 +244,7 @@ function checkModes(args: Values, refuse: Refuse): void {
         if (!hasSession && !hasKeys)
             refuse(
                 "secureMode",
-                `The secure mode needs a maximum lifetime of access keys. Set ${nameArgument("expiringKeys", '{ maxAccessKeyExpiration: "90d" }')}.`,
+                `The secure mode needs a maximum lifetime of access keys. Set ${nameArgument("expiringKeys.maxAccessKeyExpiration")}, for example to "90d".`,
             );
         return;
     }

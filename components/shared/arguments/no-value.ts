@@ -13,6 +13,7 @@ const LIMITS = [
     "GatewayTls.annotations addresses infrastructure infrastructure.annotations parametersRef",
     // Subjects
     "AccountMfa.rules rules.*.cns onlyClients trustedSession userName subjects sessionNames sourceIdentities workerTag",
+    "AccountMfa.clients expiringKeys secureMode",
     "mfa mfa.claim groupsClaim groups.*.name roles.*.audience roles.*.claims excludedClaims",
     "workloads.certManager workloads.certManager.namespace certManager.serviceAccount",
     // Rights. A policy may deny.

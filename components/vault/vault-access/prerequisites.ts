@@ -12,7 +12,7 @@ import type { VaultReader } from "../ownership/reader";
 import { readDeployedTrust } from "./deployed";
 import type { PlannedCluster, PlannedSettings } from "./planned";
 import type { AccessSettings } from "./settings";
-import { listAdministratorGrants } from "./stack-policies";
+import { listAdministratorGrants } from "./policies/stack-policies";
 import { nameProperty, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 /** The hosts at which EKS, GKE and AKS publish their clusters' keys. */

@@ -34,9 +34,9 @@ import {
     followRenamedPolicies,
     warnOfMissingPolicies,
     watchPolicies,
-} from "./stack-policies";
+} from "./policies/stack-policies";
 import { reportGains } from "../../shared/access/gains";
-import { watchPolicyEdits } from "./policy-edits";
+import { watchPolicyEdits } from "./policies/policy-edits";
 import { accessSchema } from "./schema";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
 

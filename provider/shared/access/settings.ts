@@ -102,10 +102,15 @@ function listGains(
 function listLosses(who: string, effect: Effect, last: SettingValue, next: SettingValue): AccessEntry[] {
     if (effect.isPart === true || !Array.isArray(last.value) || !Array.isArray(next.value)) return [];
     const reversed = listGains(who, effect, next, last);
-    if (effect.may !== undefined || reversed.length === 0) return reversed;
+    if (reversed.length === 0) return [];
     const [shown, other, verb] = effect.lifted === undefined ? [last, next, "drops"] : [next, last, "adds"];
-    const items = shown.isSecret === true ? "[secret]" : joinNames(listMissing(shown.value, other.value));
-    return [{ who, how: `${verb} ${items}` }];
+    const items = listMissing(shown.value, other.value);
+    const isSecret = last.isSecret === true || next.isSecret === true;
+    // A narrower range or pattern keeps a part of the wider one.
+    const kept = toItems(other.value).filter((item) => !isSecret && includesValue(items, [item]));
+    const rest = kept.length === 0 ? "" : `, except ${joinNames(kept)}`;
+    if (effect.may !== undefined) return reversed.map((row) => ({ ...row, how: row.how + rest }));
+    return [{ who, how: `${verb} ${shown.isSecret === true ? "[secret]" : joinNames(items)}${rest}` }];
 }
 
 function listSwaps(

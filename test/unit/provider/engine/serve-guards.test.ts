@@ -48,7 +48,7 @@ test("a check's failures and notes mask secret arguments, which are not stored",
 });
 
 test.each([
-    ["Lockout", [{ refused: 1 }]],
+    ["Lockout", ["(Refused by Portcullis.)"]],
     ["Unreachable", []],
 ] as const)("an error of the code %s leaves the marks %j", async (code, expected) => {
     const marks: unknown[] = [];
@@ -58,7 +58,7 @@ test.each([
         () => "client",
         undefined,
         undefined,
-        ({ mark }) => marks.push(mark),
+        ({ text }) => marks.push(text),
     );
     await expect(provider.create({})).rejects.toThrow("No.");
     expect(marks).toEqual(expected);

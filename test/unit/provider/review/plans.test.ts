@@ -13,6 +13,7 @@ import {
     UNKNOWN,
     type Declared,
 } from "../../../support/review/plans";
+import { assertShown } from "../../../support/shared/pages";
 
 const READ = toDocument({ Action: "s3:GetObject", Resource: "*" });
 const inline = (policy: unknown, more: object = {}) =>
@@ -130,6 +131,21 @@ test.each<[string, object[], string[]]>([
     ],
 ])("the steps of %s", (_what, steps, rows) => {
     expect(reviewSteps(steps.map((step) => ({ ...step, urn: stored.urn }))).rows).toEqual(rows);
+});
+
+test("the start page shows what the command prints", () => {
+    const toPolicy = (path: string) =>
+        declare("vault:index/policy", "shop", {
+            name: "shop",
+            policy: `path "${path}" { capabilities = ["read"] }`,
+        });
+    const group = declare("vault:identity/group", "support", { name: "support", policies: ["shop"] });
+    const attachment = declare("aws:iam/rolePolicyAttachment", "admin", {
+        role: "api",
+        policyArn: "arn:aws:iam::aws:policy/AdministratorAccess",
+    });
+    const { tables } = review([group, toPolicy("secret/shop")], [group, toPolicy("secret/*"), attachment]);
+    assertShown(tables.map(({ text }) => text).join("\n\n"), "review", "Review a change");
 });
 
 describe("the input", () => {

@@ -34,13 +34,10 @@ async function compare(kind: string, before: Changes, after: Changes, opts: pulu
 
 test.each<[string, string, Changes, Changes]>([
     ["VaultBackup", "a schedule and an image", {}, { schedule: "3 3 * * *", image: "node:24" }],
-    ["VaultBackup", "a narrower range", egress("10.0.0.0/8"), egress("10.1.0.0/16")],
     ["VaultBackup", "no drill", { drill: DRILL }, {}],
     ["VaultBackup", "a stricter lock", lock("GOVERNANCE", 7), lock("COMPLIANCE", 30)],
     ["VaultBackup", "a first boundary, not known yet", {}, () => ({ permissionsBoundary: unknown() })],
-    ["CertIssuers", "a subdomain", acme({}), acme({ zones: ["a.cloud.example.org"] })],
     ["CertIssuers", "a shorter profile", acme({}), acme({ profile: "shortlived" })],
-    ["CertIssuers", "one namespace", vault({}), vault({ namespace: "shop" })],
     [
         "CertIssuers",
         "an email address",
@@ -49,23 +46,10 @@ test.each<[string, string, Changes, Changes]>([
     ],
     [
         "GatewayTls",
-        "a listener",
-        {},
-        { listeners: [...LEAST.listeners, { name: "b", hostname: "b.priv.example.org" }] },
-    ],
-    [
-        "GatewayTls",
         "a route to a new service",
         {},
         () => route({ rules: [{ service: unknown(), port: 80 }] }),
     ],
-    [
-        "GatewayTls",
-        "fewer namespaces",
-        one({ allowedRoutes: "All" }),
-        one({ allowedRoutes: { matchLabels: { a: "b" } } }),
-    ],
-    ["GatewayTls", "its own namespace", one({ allowedRoutes: { matchLabels: { a: "b" } } }), {}],
     ["GatewayTls", "a shorter validity", certificate({}), certificate({ validity: "7d" })],
     [
         "GatewayTls",
@@ -73,8 +57,6 @@ test.each<[string, string, Changes, Changes]>([
         {},
         () => ({ infrastructure: { annotations: unknown() } }),
     ],
-    ["TrustBundle", "fewer roots", () => ({ roots: files.otherRoot + files.root }), {}],
-    ["TrustBundle", "fewer namespaces", {}, { namespaces: ["shop"], namespaceLabels: { team: "shop" } }],
     ["OfflineAuthority", "the first root", { signed: {} }, {}],
     [
         "OfflineAuthority",
@@ -86,6 +68,23 @@ test.each<[string, string, Changes, Changes]>([
     ["OfflineAuthority", "development mode", DEVELOPMENT, DEVELOPMENT],
 ])("%s prints no table for %s", async (kind, _title, before, after) => {
     expect((await compare(kind, before, after)).tables).toEqual([]);
+});
+
+test.each<[string, Changes, Changes, string]>([
+    ["VaultBackup", egress("10.0.0.0/8"), egress("10.1.0.0/16"), "drops 10.0.0.0/8, except 10.1.0.0/16"],
+    ["CertIssuers", acme({}), acme({ zones: ["a.cloud.example.org"] }), "drops cloud.example.org and"],
+    ["CertIssuers", vault({}), vault({ namespace: "shop" }), "except namespace shop"],
+    [
+        "GatewayTls",
+        one({ allowedRoutes: "All" }),
+        one({ allowedRoutes: { matchLabels: { a: "b" } } }),
+        "routes from all namespaces, except routes from namespaces with a=b",
+    ],
+    ["TrustBundle", () => ({ roots: files.otherRoot + files.root }), {}, "Other root"],
+    ["TrustBundle", {}, { namespaces: ["shop"] }, "drops *, except shop"],
+])("%s shows a loss, and no gain, where a list shrinks (%#)", async (kind, before, after, loss) => {
+    const { tables, gains } = await compare(kind, before, after);
+    expect([tables.join().replaceAll(/\n- +/g, " "), gains]).toEqual([expect.stringContaining(loss), ""]);
 });
 
 test.each([
@@ -144,7 +143,7 @@ test("a comparison that fails says so", async () => {
 test("a new listener that is open to all namespaces is a gain", async () => {
     const open = { name: "b", hostname: "b.priv.example.org", allowedRoutes: "All" };
     const { gains } = await compare("GatewayTls", {}, { listeners: [...LEAST.listeners, open] });
-    expect(gains).toContain("so all namespaces may");
+    expect(gains).toBe("b.priv.example.org: routes from all namespaces");
 }, 60_000);
 
 test("a renamed listener is compared with the one for its host", async () => {
@@ -153,5 +152,5 @@ test("a renamed listener is compared with the one for its host", async () => {
         listeners: [open, { name, hostname: "b.priv.example.org", allowedRoutes }],
     });
     const { gains } = await compare("GatewayTls", withSecond("b"), withSecond("c", "All"));
-    expect(gains).toContain('`listeners["c"].allowedRoutes`');
+    expect(gains).toBe("b.priv.example.org: routes from all namespaces");
 }, 60_000);

@@ -235,7 +235,7 @@ describe("a secret is counted, and not printed:", () => {
         "%s",
         async (value, before, after) => {
             const { text } = await tryPullRequest(before, after);
-            expect(text).toContain("1 gains access");
+            expect(text).toMatch(/\b1 gains\b/);
             expect(text).not.toContain(value);
         },
         60_000,

@@ -9,7 +9,8 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
         defaultRule.cns defaultRule.ipRanges knownRules accessKeys accessKeys.*.rotateBefore
         accessKeys.*.overlap accessKeys.*.tag accessKeys.*.adoptId profiles profiles.*.client
         profiles.*.path profiles.*.region profiles.*.endpoint profiles.*.adopt bundles bundles.*.encryption
-        bundles.*.friendlyName bundles.*.iterations trustedSession.expire trustedSession.remove deletionProtection`,
+        bundles.*.friendlyName bundles.*.iterations trustedSession.expire trustedSession.remove deletionProtection
+        expiringKeys.expire expiringKeys.remove`,
     CertIssuers: `allowLockout certManager certManager.version certManager.namespace certManager.repository certManager.values
         certManager.retainRelease certManager.existingVersion certManager.clusterResourceNamespace
         enableGatewayApi enableListenerSets letsEncrypt letsEncrypt.identity.oidcProviderArn
@@ -126,7 +127,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
     "outscale:ApiAccessProof": `clientCertificates knownRules probe protectPrevious restores`,
     "outscale:AccessKey": `adoptId clientCertificates inUse overlap plan rotateBefore tag`,
     "outscale:KeyAudit": `clientCertificates expire maxAccessKeyExpiration plan record remove triggers`,
-    "outscale:ApiAccessPolicy": `blocking blockingRules clientCertificates onlyRelax plan probe record`,
+    "outscale:ApiAccessPolicy": `allowLockout blocking blockingRules clientCertificates onlyRelax plan probe record`,
     "outscale:SdkProfile": `adopt client clientCertificate clientCertificateFile endpoint path region`,
     "pki:CertificateAuthority": `keyAlgorithm organization permanent renewBefore`,
     "pki:ClientCertificate": `authorityKeyFile authorityPrivateKeyPem inUse keyAlgorithm renewBefore`,

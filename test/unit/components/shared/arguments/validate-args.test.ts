@@ -33,8 +33,8 @@ describe("refuses", () => {
         ["no arguments", undefined, ["args: They are missing. Give the arguments as one object."]],
         [
             "one that is missing",
-            {},
-            ["clients: It is missing. Say who gets a client certificate, by name: { ada: {}, ci: {} }."],
+            { authority: { privateKeyFile: { passphraseVariable: "PASSPHRASE" } } },
+            ["authority.privateKeyFile.path: It is missing. Give the path of the key file"],
         ],
         [
             "misspelt ones at any depth, all at once",
@@ -49,7 +49,7 @@ describe("refuses", () => {
             "what has another shape",
             { clients: ["ada"], protect: { client: "ada" }, rules: "any" },
             [
-                "clients: It has the wrong type. Say who gets a client certificate, by name: { ada: {}, ci: {} }.",
+                "clients: Give an object, with keys of your choice.",
                 "rules: Give an object, with keys of your choice.",
                 "protect: Give a list.",
             ],
@@ -57,7 +57,7 @@ describe("refuses", () => {
         [
             "an output where a preview has to know the value",
             { clients: pulumi.output({ ada: {} }) },
-            ["clients: It is an output, which may be unknown during a preview. Say who gets"],
+            ["clients: It is an output, which may be unknown during a preview. Give it as a plain value."],
         ],
         [
             "an output as an entry of a map, where the component looks into the entry",
@@ -157,13 +157,15 @@ describe("lets pass", () => {
     test("null, which stands for nothing", () => {
         const given = { clients: { ada: { commonName: null } }, rules: null, onlyClients: null };
         expect(judge(given)).toEqual({ clients: { ada: {} } });
-        expect(() => judge({ clients: null })).toThrow("clients: It is missing.");
+        expect(() => judge({ trustedSession: { maxAccessKeyExpiration: null } })).toThrow(
+            "maxAccessKeyExpiration: It is missing.",
+        );
     });
 });
 
 test("an unknown name is refused with the known ones, unless it has no value", () => {
     expect(() => judge({ clients: {}, region: "eu-west-2" })).toThrow(
-        "region: Unknown argument. Remove it, or use one of: authority, clients, rules,",
+        "region: Unknown argument. Remove it, or use one of: authority, clients, addresses, rules,",
     );
     expect(() => judge({ clients: {}, client: "ada" })).toThrow("client: Unknown argument. Remove it");
     expect(judge({ clients: {}, team: undefined })).toEqual({ clients: {} });

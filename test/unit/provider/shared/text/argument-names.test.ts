@@ -18,6 +18,7 @@ const EXCEPTIONS = [
     "components/aws/look-up-grants.ts",
     "components/shared/drift/writes.ts",
     "provider/shared/access/record.ts",
+    "provider/aws/access/resource-policies.ts",
     // Settings, which have one name in every language.
     "provider/outscale/api/unreachable.ts",
     "provider/outscale/settings/",

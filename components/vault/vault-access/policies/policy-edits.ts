@@ -1,17 +1,17 @@
 /** Prints what groups and workloads gain and lose if the stack edits a `vault.Policy` that they have. */
 import type * as pulumi from "@pulumi/pulumi";
-import { listDeclared } from "../../../provider/engine/classes/internals";
-import type { Comparison } from "../../../provider/shared/access/settings";
-import { grantInputs, type Reader } from "../../../provider/shared/grants/grant";
-import { toText } from "../../../provider/shared/grants/stack";
-import { POLICIES } from "../../../provider/vault/access/policies";
-import { compareObjects } from "../../shared/access/differences";
-import { resolvePlanned } from "../../shared/arguments/planned-values";
-import type { Context } from "../../shared/component";
-import { findDependencies } from "../../shared/output-dependencies";
-import { readRegistered, watchNeighbours } from "../../shared/state/stack-policies";
-import { listKnown, type PlannedSettings } from "./planned";
-import { normalizePolicies, type AccessSettings } from "./settings";
+import { listDeclared } from "../../../../provider/engine/classes/internals";
+import type { Comparison } from "../../../../provider/shared/access/settings";
+import { grantInputs, type Reader } from "../../../../provider/shared/grants/grant";
+import { toText } from "../../../../provider/shared/grants/stack";
+import { POLICIES } from "../../../../provider/vault/access/policies";
+import { compareObjects } from "../../../shared/drift/differences";
+import { resolvePlanned } from "../../../shared/arguments/planned-values";
+import type { Context } from "../../../shared/component";
+import { findDependencies } from "../../../shared/output-dependencies";
+import { readRegistered, watchNeighbours } from "../../../shared/state/stack-policies";
+import { listKnown, type PlannedSettings } from "../planned";
+import { normalizePolicies, type AccessSettings } from "../settings";
 import { POLICY_TYPE } from "./stack-policies";
 
 /** Call it in the component's constructor. Nothing may wait for the comparison: a policy may depend on the component. */

@@ -1,9 +1,9 @@
 /** Lists what the rest of a stack has attached to the roles of its components, with the reader of the review. */
-import { readIdentity } from "../../provider/aws/access/identities";
-import { RIGHTS } from "../../provider/aws/access/statements";
-import { hasEncrypted, type ExportedResource } from "../../provider/engine/state/exported-state";
-import { findHidden, SECRET, Stack } from "../../provider/shared/grants/stack";
-import { groupBy, mapValues } from "../../provider/shared/group-by";
+import { readIdentity } from "./identities";
+import { RIGHTS } from "./statements";
+import { hasEncrypted, type ExportedResource } from "../../engine/state/exported-state";
+import { findHidden, SECRET, Stack } from "../../shared/grants/stack";
+import { groupBy, mapValues } from "../../shared/group-by";
 
 /** Returns a function that takes a role's URN. A role's own policies are its children, and are left out. */
 export function findAttached(resources: readonly ExportedResource[]): (role: string) => readonly string[] {

@@ -3,19 +3,19 @@
  * does not exist, and then grants nothing.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { parseUrn } from "../../../provider/engine/engine-names";
-import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { mapEntries, readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
-import type { Context } from "../../shared/component";
-import { findDependencies } from "../../shared/output-dependencies";
-import { readRegistered, watchNeighbours } from "../../shared/state/stack-policies";
-import { warn } from "../../shared/warn";
-import { listKnown, type PlannedRole, type PlannedSettings } from "./planned";
-import { normalizePolicies, type AccessSettings } from "./settings";
-import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
-import { hideDeferred } from "../../shared/arguments/planned-values";
-import { quoteArgument } from "../../../provider/shared/text/naming";
+import { parseUrn } from "../../../../provider/engine/engine-names";
+import { canonicalJson } from "../../../../provider/shared/canonical-json";
+import { mapEntries, readCondition, type Entry, type Gate } from "../../../../provider/shared/access/gate";
+import type { Context } from "../../../shared/component";
+import { findDependencies } from "../../../shared/output-dependencies";
+import { readRegistered, watchNeighbours } from "../../../shared/state/stack-policies";
+import { warn } from "../../../shared/warn";
+import { listKnown, type PlannedRole, type PlannedSettings } from "../planned";
+import { normalizePolicies, type AccessSettings } from "../settings";
+import { throwIfFailures } from "../../../../provider/shared/invalid-args";
+import { ADMINISTRATOR_POLICY } from "../../../../provider/vault/initialization/policies";
+import { hideDeferred } from "../../../shared/arguments/planned-values";
+import { quoteArgument } from "../../../../provider/shared/text/naming";
 
 export const POLICY_TYPE = "vault:index/policy:Policy";
 

@@ -1,17 +1,28 @@
 /** Compares some of a stack's objects for a component's table, with the readers of the review (docs/adr/0115). */
-import { hasUnknown } from "../../../provider/engine/inputs";
+import { isDeepStrictEqual } from "node:util";
+import { UNKNOWN } from "../../../provider/engine/resource";
 import type { Comparison } from "../../../provider/shared/access/settings";
 import { compareStacks, type Sides } from "../../../provider/shared/grants/compare";
 import type { Reader } from "../../../provider/shared/grants/grant";
-import { NOT_KNOWN_YET, SECRET, Stack, type Resource } from "../../../provider/shared/grants/stack";
+import {
+    NOT_KNOWN_YET,
+    SECRET,
+    Stack,
+    toProperties,
+    type Resource,
+} from "../../../provider/shared/grants/stack";
 import { mapValues } from "../../../provider/shared/group-by";
 import { parseUrn } from "../../../provider/engine/engine-names";
-import { isDeepStrictEqual } from "node:util";
 
 export interface StoredObject {
     readonly urn: string;
     readonly outputs: Readonly<Record<string, unknown>>;
     readonly secretNames?: readonly string[] | undefined;
+}
+
+function markUnknown(value: unknown): unknown {
+    if (typeof value !== "object" || value === null) return value === UNKNOWN ? NOT_KNOWN_YET : value;
+    return Array.isArray(value) ? value.map(markUnknown) : mapValues(toProperties(value), markUnknown);
 }
 
 /** @param properties the outputs that the reader takes for inputs */
@@ -26,7 +37,7 @@ export function compareObjects(
                 const { types, name } = parseUrn(urn);
                 const other = others.find((each) => each.urn === urn);
                 const hide = (value: unknown, key: string): unknown =>
-                    hasUnknown(value) ? NOT_KNOWN_YET : secretNames.includes(key) ? SECRET : value;
+                    secretNames.includes(key) ? SECRET : markUnknown(value);
                 const own = Object.fromEntries(properties.map((key) => [key, outputs[key]]));
                 const changed = properties.filter(
                     (key) => !isDeepStrictEqual(outputs[key], other?.outputs[key]),
