@@ -94,7 +94,7 @@ export const readGateway: Reader = (resource) => {
             const { hostname = "any host" } = toProperties(listener);
             const hidden = typeof listener === "string" ? listener : findHidden(hostname);
             return grant(
-                hidden ? "a host" : toText(hostname),
+                hidden ? `host ${hidden}` : toText(hostname),
                 hidden ?? describeListener(toProperties(listener), own),
             );
         }),

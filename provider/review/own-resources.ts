@@ -64,7 +64,7 @@ export function readOutscaleChange({ op, before, after, resource }: Change): rea
         const [was, is] = [before, after].map((side) => side !== undefined && isOn(side.inputs));
         return was === is ? [] : [{ sign: is ? "+" : "-", ...row }];
     };
-    switch (parseOwnType(resource.type)) {
+    switch (parseOwnType(resource.type) ?? "") {
         case "ApiAccessRule":
             return op === "delete" ? [{ sign: "-", ...describeRule(inputs) }] : [];
         case "RetiredApiAccessRule": {

@@ -45,7 +45,10 @@ function readOpenings(value: unknown): Opening[] {
             how: `${traffic} from ${source}`,
             isOpen: isRange(source) && getPrefixLength(parseRange(source)) <= 1,
             terms: isRange(source) ? [source] : [],
-            ...{ protocol, from, to, source },
+            protocol,
+            from,
+            to,
+            source,
         }));
 }
 

@@ -11,13 +11,7 @@ import { hasUnknown, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type PlannedInputs, type ResourceType } from "../../engine/resource";
 import { refuseExcessiveExtension, refuseRevivalOnAdoption, releaseKey, warnOfRevival } from "./adoption";
 import { checkAccessKey, accessKeySchema, findUnboundedKeyFailures, type AccessKeyInputs } from "./inputs";
-import {
-    canRemovePreviousKey,
-    toPreviousKey,
-    computeExpirationDate,
-    type KeyExpiry,
-    type PreviousKey,
-} from "./timing";
+import { canRemovePreviousKey, toPreviousKey, computeExpirationDate, type PreviousKey } from "./timing";
 import { createVerifiedKey, removePendingKeys } from "./creation";
 import { findKeyDrift, hasSameSettings } from "./drift";
 import {
@@ -28,7 +22,15 @@ import {
     reportRotation,
     trackHandover,
 } from "./handover";
-import { isReplaceable, pickSettings, reconcileKey, setEndAside, shouldRotate, wasEnded } from "./reconcile";
+import {
+    isReplaceable,
+    pickSettings,
+    reconcileKey,
+    setEndAside,
+    shouldRotate,
+    wasEnded,
+    type RotationInputs,
+} from "./reconcile";
 import { isCreationUnfinished, type AccessKeyState } from "./state";
 import {
     findKeyFailure,

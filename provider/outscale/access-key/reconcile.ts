@@ -72,7 +72,7 @@ export function setEndAside(
     return { state: isEndHandled ? declared : state, isEndHandled };
 }
 
-type RotationInputs = KeyExpiry & KeyRotation & Pick<AccessKeyInputs, "state">;
+export type RotationInputs = KeyExpiry & KeyRotation & Pick<AccessKeyInputs, "state">;
 
 /** Never rotates an inactive key (nobody uses it) or an adopted key (its users would not receive the new key). */
 export function shouldRotate(state: AccessKeyState, timing: RotationInputs, now: Date): boolean {

@@ -112,29 +112,16 @@ export async function gatherFacts(
     const lastRules = toCertificateRules(last?.rules);
     const isNarrowedUnasked = hints.onlyClients === undefined && (plan.stored?.onlyClients ?? null) === null;
     const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
-    const { isWithoutCertificates = false, secureMode = live?.policy?.secureMode } = hints;
-    const isTurningOn = hints.secureMode !== true || live?.policy?.secureMode !== true;
+    const { isWithoutCertificates = false } = hints;
     const online = live && { ...context, client: live.api };
     return {
         ...plan,
         renewed,
         ownAccess: own ? checkOwnAccess(own, renewed, hasDeclaredRules ? undefined : otherRules, now) : {},
-        sessionObstacles:
-            hints.session && isTurningOn && online && otherRules
-                ? // Only the trusted session is known to need a CA in every rule.
-                  await findSessionObstacles(
-                      hints.session,
-                      hints.hasSession && !secureMode ? otherRules : undefined,
-                      online,
-                  )
-                : [],
-        ownAddress:
-            isWithoutCertificates && online && otherRules
-                ? await checkOwnAddress(
-                      { plannedRules: checked.rules, liveRules: live.rules, otherRules },
-                      online,
-                  )
-                : [],
+        sessionObstacles: await listSessionObstacles(hints, live?.policy, otherRules, online),
+        ownAddress: isWithoutCertificates
+            ? await checkOwnAddress(checked.rules, live, otherRules, online)
+            : [],
         modeReview: await reviewPlannedMode(plan, live, online),
         // Without certificates, a trusted session has nothing to waive.
         undeclaredSession:
@@ -155,6 +142,19 @@ export async function gatherFacts(
         footnote: buildFootnote(plan, live?.policy, now),
         now,
     };
+}
+
+async function listSessionObstacles(
+    { session, hasSession, secureMode }: PlanHints,
+    live: Policy | undefined,
+    otherRules: readonly ApiRule[] | undefined,
+    online: ApiContext | undefined,
+): Promise<readonly string[]> {
+    const staysOn = secureMode === true && live?.secureMode === true;
+    if (!session || staysOn || !online || !otherRules) return [];
+    // Only the trusted session is known to need a CA in every rule.
+    const needsCas = hasSession === true && (secureMode ?? live?.secureMode) !== true;
+    return findSessionObstacles(session, needsCas ? otherRules : undefined, online);
 }
 
 function buildFootnote(

@@ -12,18 +12,17 @@ import { asArray } from "../plan/api-access-plan";
 /** A preview does not wait long for the log. The update asks again. */
 const PREVIEW_ATTEMPTS = 3;
 
-export interface AddressChange {
-    readonly plannedRules: unknown;
-    readonly liveRules: readonly ApiRule[];
-    /** The live rules that the component leaves alone. */
-    readonly otherRules: readonly ApiRule[];
-}
-
-/** Passes what it cannot decide, because each change of a rule is guarded in its turn. */
+/**
+ * Passes what it cannot decide, because each change of a rule is guarded in its turn.
+ * @param otherRules the live rules that the component leaves alone
+ */
 export async function checkOwnAddress(
-    { plannedRules, liveRules, otherRules }: AddressChange,
-    context: ApiContext,
+    plannedRules: unknown,
+    live: { readonly rules: readonly ApiRule[] } | undefined,
+    otherRules: readonly ApiRule[] | undefined,
+    context: ApiContext | undefined,
 ): Promise<readonly CheckFailure[]> {
+    if (!live || !otherRules || !context) return [];
     const planned = asArray(plannedRules).map(parsePlannedRule);
     const mayAdmitCertificate =
         context.client.hasCertificate && otherRules.some(({ CaIds }) => CaIds.length > 0);
@@ -36,7 +35,7 @@ export async function checkOwnAddress(
     ];
     const admits = (ranges: readonly string[]): boolean =>
         coversAllRanges(open.filter(isRange).map(parseRange), ranges.map(parseRange));
-    const going = liveRules.filter((rule) => !otherRules.includes(rule));
+    const going = live.rules.filter((rule) => !otherRules.includes(rule));
     if (going.every(({ IpRanges }) => admits(IpRanges.length === 0 ? [ANY_IPV4] : IpRanges))) return [];
     const attempts = context.declared.isDeployment ? undefined : PREVIEW_ATTEMPTS;
     const address = await findOwnAddress(context, attempts).catch(ignoreIf(isRefusal));

@@ -1,7 +1,7 @@
 /** Compares what each holder has before and after a change, and names what cannot be compared. */
 import { groupBy } from "../group-by";
 import type { Difference, Grant, Reader } from "./grant";
-import { findHidden, isUnchanged, SECRET, type Resource, type Stack } from "./stack";
+import { findHidden, isUnchanged, NOT_KNOWN_YET, SECRET, type Resource, type Stack } from "./stack";
 
 export interface Sides<T> {
     readonly before: T;
@@ -33,11 +33,24 @@ export function compareStacks(stacks: Sides<Stack>, readers: readonly Reader[]):
     const differences = [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
         compareHolder({ before: before.get(key) ?? [], after: after.get(key) ?? [] }, stacks),
     );
-    return { differences, read };
+    // A resource that no longer shows whom it applies to may still apply to the same holder.
+    const unsure = new Set([...after.values()].flat().filter(hidesHolder).map(findLink));
+    return {
+        differences: differences.filter(({ sign, grant }) => sign !== "-" || !unsure.has(findLink(grant))),
+        read,
+    };
 }
 
 function listResources({ from, through = [] }: Grant): readonly Resource[] {
     return [from, ...through];
+}
+
+function findLink({ from, through = [] }: Grant): string {
+    return (through.at(-1) ?? from).urn;
+}
+
+function hidesHolder({ holder: { label } }: Grant): boolean {
+    return label.includes(SECRET) || label.includes(NOT_KNOWN_YET);
 }
 
 function isUntouched({ before, after }: Sides<readonly Grant[]>): boolean {
@@ -63,9 +76,7 @@ function compareHolder(all: Sides<readonly Grant[]>, stacks: Sides<Stack>): read
             // The limits of a holder that comes or goes take nothing from anybody, and give nothing.
             return isGone ? [] : { ...each, sign: isNew ? "+" : each.sign };
         });
-        const unnamed = differences.filter(({ grant }) =>
-            /\[(secret|not known yet)\]/.test(grant.holder.label),
-        );
+        const unnamed = differences.filter(({ grant }) => hidesHolder(grant));
         const toUnnamed = ({ grant }: Difference): Difference => ({
             sign: "?",
             grant,

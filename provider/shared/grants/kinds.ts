@@ -8,7 +8,7 @@ import { groupBy } from "../group-by";
 import { allowsEverything, type Permission } from "../iam/documents";
 import { joinNames } from "../text/join-names";
 import { compareBothWays, reverseSign, type Difference, type Grant, type Kind } from "./grant";
-import { toList, toText } from "./stack";
+import { toList, toProperties, toText } from "./stack";
 
 export interface Fact extends Pick<Difference, "isOpen" | "terms"> {
     readonly how: string;
@@ -114,8 +114,8 @@ export const OTHER_SETTINGS: Kind = {
     compare([last], [next]) {
         if (!last || !next) return [];
         const [before, after] = [
-            new Map(Object.entries(Object(last.value))),
-            new Map(Object.entries(Object(next.value))),
+            new Map(Object.entries(toProperties(last.value))),
+            new Map(Object.entries(toProperties(next.value))),
         ];
         const names = [...new Set([...before.keys(), ...after.keys()])].filter(
             (name) => !isDeepStrictEqual(before.get(name) || undefined, after.get(name) || undefined),

@@ -1,5 +1,6 @@
 /** The review of the real engine's plan has the whole stack, and never calls unchanged what it cannot see. */
 import assert from "node:assert/strict";
+import { tmpdir } from "node:os";
 import { RolePolicy } from "@pulumi/aws/iam/rolePolicy";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import { Bucket } from "@pulumi/aws/s3/bucket";
@@ -47,7 +48,7 @@ describe("the review of a plan", function () {
         });
         const input = await printRealPlan(stack, { program });
         assert.doesNotMatch(input, /\[portcullis/);
-        const { code, out } = await runPortcullis(["review", "--check"], { input });
+        const { code, out } = await runPortcullis(["review", "--check"], { directory: tmpdir(), input });
         assert.equal(code, 20);
         assert.match(
             out,
@@ -68,6 +69,7 @@ describe("the review of a plan", function () {
             PULUMI_ENABLE_STREAMING_JSON_PREVIEW: "true",
         };
         const { code, out } = await runPortcullis(["review", "--check"], {
+            directory: tmpdir(),
             input: await printRealPlan(stack, { program, environment }),
         });
         assert.deepEqual([code, out], [21, 'Not read:\n  role ada: policy of "hidden" is secret\n']);

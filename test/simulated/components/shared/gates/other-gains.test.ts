@@ -51,12 +51,6 @@ test.each<[string, string, Changes, Changes]>([
         () => route({ rules: [{ service: unknown(), port: 80 }] }),
     ],
     ["GatewayTls", "a shorter validity", certificate({}), certificate({ validity: "7d" })],
-    [
-        "GatewayTls",
-        "a load balancer's first settings",
-        {},
-        () => ({ infrastructure: { annotations: unknown() } }),
-    ],
     ["OfflineAuthority", "the first root", { signed: {} }, {}],
     [
         "OfflineAuthority",
@@ -139,6 +133,13 @@ test("a comparison that fails says so", async () => {
     });
     expect(messages.join()).toMatch(/not known yet[^]*comparison failed \(Error: broken\)/);
 });
+
+test("a Gateway that is not known yet loses no host", async () => {
+    const { tables } = await compare("GatewayTls", {}, () => ({
+        infrastructure: { annotations: unknown() },
+    }));
+    expect(tables).toEqual([expect.stringMatching(/: not known yet\n {2}Not known yet: spec of/)]);
+}, 60_000);
 
 test("a new listener that is open to all namespaces is a gain", async () => {
     const open = { name: "b", hostname: "b.priv.example.org", allowedRoutes: "All" };
