@@ -46,7 +46,9 @@ export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
 
 /** Call it after the first update of a stored stack. */
 export async function assertRefreshFindsNothing(stack: EngineStack): Promise<void> {
-    const { changes, stdout } = await stack.refresh({ diff: true });
+    // A recorded VaultInitialization has no server that could answer.
+    const exclude = ["**:VaultInitialization::*"];
+    const { changes, stdout } = await stack.refresh({ diff: true, exclude });
     assert.deepEqual(Object.keys(changes), ["same"], stdout);
 }
 
