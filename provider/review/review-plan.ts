@@ -22,7 +22,7 @@ import { describeUnread } from "./unread";
 export type PlanReview = ReturnType<typeof reviewPlan>;
 
 const NO_REASON =
-    "The preview failed. Pulumi 3.281 leaves policy violations out of its plan: run `pulumi preview` to see them.";
+    "The preview failed. Run `pulumi preview` to see why: the plan of Pulumi 3.281 has no policy violations.";
 
 export function reviewPlan(plan: Plan) {
     const stacks = toStacks(plan.steps);
@@ -56,11 +56,12 @@ export function reviewPlan(plan: Plan) {
             ),
     ];
     const violations = plan.violations.map(toViolation);
-    const hasFailed = messages.hasFailed || violations.some(({ level }) => level === "mandatory");
+    const hasFailed =
+        messages.hasFailed ||
+        plan.summary === undefined ||
+        violations.some(({ level }) => level === "mandatory");
     const unread = [
-        ...(hasFailed || plan.summary === undefined
-            ? ["the preview stopped early, so its plan lacks steps"]
-            : []),
+        ...(hasFailed ? ["the preview stopped early, so its plan lacks steps"] : []),
         ...found.flatMap(({ sign, how, grant }) => (sign === "?" ? `${grant.holder.label}: ${how}` : [])),
         ...outside
             .filter(({ resource }) => resource.isCustom === true && parseOwnType(resource.type) === undefined)
