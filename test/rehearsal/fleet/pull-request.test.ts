@@ -250,7 +250,7 @@ describe("a pull request", function () {
         const [comment = ""] = await comments(program, "failure");
         assert.match(
             comment,
-            /### Preview of `prod`: refused\n\n> \[!CAUTION\]\n> \*\*`no-world-open-rule` \(mandatory\) on `everybody`\*\*\n/,
+            /### Preview of `prod`: refused\. 1 gains access\n\n> \[!CAUTION\]\n> \*\*`no-world-open-rule` \(mandatory\) on `everybody`\*\*\n/,
         );
         assert.equal(comment.split('The rule "everybody" allows calls from anywhere.').length, 2);
     });
