@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { explicitProviderName } from "../engine/declarations";
 import { parseUrn } from "../engine/engine-names";
-import { SIGNATURE_KEY } from "../engine/state/exported-state";
+import { SECRET_SIGNATURE, SIGNATURE_KEY } from "../engine/state/exported-state";
 import { UNKNOWN_SENTINELS } from "../engine/unknown-sentinels";
 import type { Sides } from "../shared/grants/compare";
 import {
@@ -31,7 +31,6 @@ export interface PlannedStacks extends Sides<Stack> {
 
 /** These are parts of another step, or change nothing. */
 const SECONDARY = /^(refresh|create-replacement|delete-replaced|discard-replaced|remove-pending-replace)$/;
-const SECRET_SIGNATURE = "1b47061264138c4ac30d75fd1eb44270";
 
 export function toStacks(steps: readonly Step[]): PlannedStacks {
     const replaced = new Set(steps.flatMap(({ op, urn }) => (op === "replace" ? urn : [])));

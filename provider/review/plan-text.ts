@@ -1,6 +1,6 @@
 /** Takes apart what `pulumi preview --json` prints: one plan, the engine's events line by line, or both. */
 import { toList, toProperties, toText, type Properties } from "../shared/grants/stack";
-import { tryParseJson } from "../shared/json";
+import { tryParseJson, withoutByteOrderMark } from "../shared/json";
 
 export interface PlanMessage {
     readonly severity: string;
@@ -48,7 +48,7 @@ export function parsePlanText(text: string): Plan | undefined {
 
 /** Standard error may have been written to the same place. Only its errors are kept. */
 function splitText(text: string) {
-    const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
+    const lines = withoutByteOrderMark(text).split(/\r?\n/);
     const values: unknown[] = lines.filter((line) => line.startsWith('{"')).map(tryParseJson);
     const [start, end] = [lines.indexOf("{"), lines.lastIndexOf("}")];
     if (start >= 0) values.push(tryParseJson(lines.slice(start, end + 1).join("\n")));

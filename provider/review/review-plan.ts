@@ -46,7 +46,7 @@ export function reviewPlan(plan: Plan) {
         ...found.flatMap(({ sign, how, grant: { holder } }) =>
             sign === "?" ? [] : { place: holder.place, sign, who: holder.label, how, caller: holder.key },
         ),
-        ...outside
+        ...stacks.changes
             .filter(({ resource }) => findComponent(resource, stacks) === undefined)
             .flatMap((change) =>
                 readOutscaleChange(change).map((row) => ({

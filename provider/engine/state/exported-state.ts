@@ -217,7 +217,7 @@ export function hasEncrypted(value: unknown): boolean {
 
 /** Pulumi marks special values, such as secrets, with this property. */
 export const SIGNATURE_KEY = "4dabf18193072939515e22adb298388d";
-const SECRET_SIGNATURE = "1b47061264138c4ac30d75fd1eb44270";
+export const SECRET_SIGNATURE = "1b47061264138c4ac30d75fd1eb44270";
 
 /** Returns the value that takes the place of a secret. */
 type ReadSecret = (secret: Readonly<Record<string, unknown>>) => unknown;
