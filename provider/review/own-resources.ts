@@ -4,6 +4,7 @@ import { parseUrn } from "../engine/engine-names";
 import type { Row } from "../shared/access/result";
 import { BY_KEY_ALONE } from "../shared/access/table";
 import { toList, toProperties, toText, type Properties, type Resource } from "../shared/grants/stack";
+import { ANY_IPV4, coversRange, isRange, parseRange } from "../shared/ranges";
 import type { Change, PlannedStacks } from "./plan-stacks";
 
 /** Returns the last part of one of this package's types. */
@@ -57,8 +58,26 @@ function describeRule(rule: Properties) {
     };
 }
 
+/** Leaves out the ranges that a rule of the stack still admits in the same way, as after a rename. */
+function listLostByRule({ type, provider, inputs }: Resource, { after }: PlannedStacks): readonly Row[] {
+    const listRanges = (rule: Properties) => toList(rule.ipRanges).map(toText);
+    const open = after.resources
+        .filter((other) => other.type === type && other.provider === provider)
+        .filter((other) => [BY_KEY_ALONE, describeRule(inputs).how].includes(describeRule(other.inputs).how))
+        .flatMap((other) => (listRanges(other.inputs).length === 0 ? ANY_IPV4 : listRanges(other.inputs)))
+        .filter(isRange)
+        .map(parseRange);
+    const isLost = (range = ANY_IPV4): boolean => !isRange(range) || !coversRange(open, parseRange(range));
+    const ipRanges = listRanges(inputs).filter((range) => isLost(range));
+    const hasLoss = listRanges(inputs).length === 0 ? isLost() : ipRanges.length > 0;
+    return hasLoss ? [{ sign: "-", ...describeRule({ ...inputs, ipRanges }) }] : [];
+}
+
 /** Reads a change of one of OUTSCALE's resources outside AccountMfa. A rule that stays or comes prints its own table. */
-export function readOutscaleChange({ op, before, after, resource }: Change): readonly Row[] {
+export function readOutscaleChange(
+    { op, before, after, resource }: Change,
+    stacks: PlannedStacks,
+): readonly Row[] {
     const { inputs, outputs, name } = resource;
     const toggle = (isOn: (side: Properties) => boolean, row: Omit<Row, "sign">): Row[] => {
         const [was, is] = [before, after].map((side) => side !== undefined && isOn(side.inputs));
@@ -66,7 +85,7 @@ export function readOutscaleChange({ op, before, after, resource }: Change): rea
     };
     switch (parseOwnType(resource.type) ?? "") {
         case "ApiAccessRule":
-            return op === "delete" ? [{ sign: "-", ...describeRule(inputs) }] : [];
+            return op === "delete" ? listLostByRule(resource, stacks) : [];
         case "RetiredApiAccessRule": {
             const rules =
                 op === "delete" ? toList(outputs.restores) : op === "create" ? [inputs.criteria] : [];

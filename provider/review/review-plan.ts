@@ -49,7 +49,7 @@ export function reviewPlan(plan: Plan) {
         ...stacks.changes
             .filter(({ resource }) => findComponent(resource, stacks) === undefined)
             .flatMap((change) =>
-                readOutscaleChange(change).map((row) => ({
+                readOutscaleChange(change, stacks).map((row) => ({
                     ...row,
                     place: namePlace("OUTSCALE", change.resource),
                 })),

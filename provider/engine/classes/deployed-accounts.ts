@@ -7,6 +7,7 @@ import { readStackState, type DeployedResource } from "./stack-state";
 const ACCOUNT_OUTPUTS = ["accountId", "markedProfile", "caId", "ruleId", "accessKeyId", "userName", "found"];
 /** Every resource is sent the summary, so it must not grow with the stack. One object is enough to show an account. */
 const MAX_ALIKE = 5;
+const CRITERIA = ["caIds", "cns", "ipRanges"];
 const TYPE_PREFIXES = toEngineTypes("outscale:");
 const PROVIDER_TYPES = [PACKAGE, DYNAMIC_PACKAGE].map((name) => `pulumi:providers:${name}`);
 
@@ -31,5 +32,14 @@ function summarizeState(resources: readonly DeployedResource[]): DeployedAccount
         .filter(({ type }) => PROVIDER_TYPES.includes(type))
         .map(({ name }) => explicitProviderName(name) ?? "");
     const hasOtherHolders = resources.some(({ type }) => OTHER_OUTSCALE_TYPES.test(type));
-    return { resources: [...groups.values()].flat(), providers: [...new Set(providers)], hasOtherHolders };
+    const singleRules = resources
+        .filter(({ type, types }) => type.endsWith(":ApiAccessRule") && !types.includes(":AccountMfa$"))
+        .filter(({ secretNames = [] }) => !secretNames.some((name) => CRITERIA.includes(name)))
+        .map(({ outputs }) => Object.fromEntries(CRITERIA.map((name) => [name, outputs[name]])));
+    return {
+        resources: [...groups.values()].flat(),
+        providers: [...new Set(providers)],
+        hasOtherHolders,
+        singleRules,
+    };
 }

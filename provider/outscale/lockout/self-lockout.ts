@@ -121,7 +121,7 @@ function addressError({ id, description = "" }: AccessRule, reason: string): Por
     return new PortcullisError({
         code: "Lockout",
         problem: `This change would lock out Pulumi itself: once the access rule ${id} "${description}" is changed or deleted, ${reason}. This change was not made.`,
-        remedy: `First deploy another rule for this machine's address, or run Pulumi from one that the new rules admit. To destroy the stack, first add such a rule outside it, or deploy this one with ${nameArgument("retainOnDelete")}.`,
+        remedy: `First deploy another rule for this machine's address, or run Pulumi from one that the new rules admit. To destroy the stack, first add such a rule outside it, or deploy this one with ${nameArgument("retainOnDelete")}. \`pulumi up\` restores what a \`destroy\` has deleted.`,
     });
 }
 

@@ -31,7 +31,8 @@ import { fingerprintSha1 } from "../../pki/x509/pem";
 import { warnOfRemovedCalls } from "../ca/ca";
 import type { ModeReview } from "../policy/secure-mode";
 import type { Policy } from "../policy/trusted-session";
-import { checkOwnAddress } from "./planned-address";
+import { checkOwnAddress } from "../lockout/planned-address";
+import { parsePlannedRule } from "../lockout/planned-access";
 import { reviewPlannedMode } from "./planned-mode";
 import { listNamedCas, readCas, readCasIfOffered, readRules } from "../rule/rule-calls";
 import { storedPlanSchema, type StoredPlan } from "../upgrade-state";
@@ -120,7 +121,13 @@ export async function gatherFacts(
         ownAccess: own ? checkOwnAccess(own, renewed, hasDeclaredRules ? undefined : otherRules, now) : {},
         sessionObstacles: await listSessionObstacles(hints, live?.policy, otherRules, online),
         ownAddress: isWithoutCertificates
-            ? await checkOwnAddress(checked.rules, live, otherRules, online)
+            ? await checkOwnAddress(
+                  "addresses",
+                  asArray(checked.rules).map(parsePlannedRule),
+                  live,
+                  otherRules,
+                  online,
+              )
             : [],
         modeReview: await reviewPlannedMode(plan, live, online),
         // Without certificates, a trusted session has nothing to waive.

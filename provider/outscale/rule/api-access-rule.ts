@@ -13,7 +13,9 @@ import {
 } from "../../engine/resource";
 import { deleteRuleSafely, updateRuleSafely } from "./safe-changes";
 import { createRule, readRules } from "./rule-calls";
-import type { ApiRule } from "../lockout/account-access";
+import { runIfOnline } from "../binding/online";
+import type { ApiContext, ApiRule } from "../lockout/account-access";
+import { checkOwnAddress } from "../lockout/planned-address";
 import { CACHED, type CallOptions, type OutscaleApi } from "../api/client";
 import { getApiForDeletion, isStillDeclared } from "../lockout/deletion";
 import { findDocumentationFailures } from "../lockout/documentation-addresses";
@@ -93,19 +95,22 @@ export const apiAccessRule: ResourceType<ApiAccessRuleInputs, ApiAccessRuleState
         return { inputs: { ...checked, cns }, failures };
     },
 
-    checkInRun(inputs, lastInputs, context) {
+    async checkInRun(inputs, lastInputs, context) {
         const result = apiAccessRule.check(inputs, context.now(), lastInputs);
         const { caIds, ipRanges } = result.inputs;
-        if (result.failures.length > 0) return Promise.resolve(result);
+        if (result.failures.length > 0) return result;
         const isByAddress = caIds !== UNKNOWN && caIds.length === 0;
-        const failures = isByAddress ? findDocumentationFailures("ipRanges", ipRanges, context) : [];
+        const failures = [
+            ...(isByAddress ? findDocumentationFailures("ipRanges", ipRanges, context) : []),
+            ...(await checkNarrowing(lastInputs, result.inputs, context)),
+        ];
         // An adoption says for itself what it changes.
         const isAdoption = Object.keys(lastInputs).length === 0 && inputs.adoptId !== undefined;
         const note =
             failures.length > 0 || isAdoption
                 ? undefined
                 : describeRuleChange(lastInputs, result.inputs, context);
-        return Promise.resolve({ ...result, failures, note });
+        return { ...result, failures, note };
     },
 
     diff(state, inputs) {
@@ -223,6 +228,26 @@ export const ruleTakeover: Takeover<ApiAccessRuleInputs> = {
         return live && reviewAdoption(live, inputs);
     },
 };
+
+/** Lets a preview refuse what the update would. A plan has its own check, and a certificate gets a trial. */
+async function checkNarrowing(
+    lastInputs: unknown,
+    inputs: PlannedInputs<ApiAccessRuleInputs>,
+    context: ApiContext,
+): Promise<readonly CheckFailure[]> {
+    if (context.declared.isDeployment || inputs.plan !== undefined) return [];
+    const [last, next] = [schema.safeParse(lastInputs).data, schema.safeParse(inputs).data];
+    if (!last?.ipRanges.length || !next || findNarrowedCriteria(last, next).length === 0) return [];
+    const failures = await runIfOnline(context, async (online) => {
+        const client = getResourceApi(online, next);
+        if (client.hasCertificate && next.caIds.length > 0) return [];
+        const rules = await readRules(client, CACHED);
+        const others = rules.filter((rule) => !isSameApiRule(rule, last));
+        const planned = next.caIds.length === 0 ? [next] : [];
+        return checkOwnAddress("ipRanges", planned, { rules }, others, { ...online, client });
+    });
+    return failures ?? [];
+}
 
 /** Checks that every client who stays keeps the same common name. */
 function keepsCommonNames(before: ApiAccessRuleInputs["holders"], after: Planned<typeof before>): boolean {

@@ -1,4 +1,4 @@
-/** Prints who gains and loses access by a rule that no plan lists. It reads no other rule, and needs no credentials. */
+/** Prints who gains and loses access by a rule that no plan lists. It needs no credentials. */
 import type { UncheckedInputs } from "../../engine/resource";
 import type { AccessResult } from "../../shared/access/result";
 import { z } from "zod";
@@ -51,18 +51,33 @@ export function describeRuleChange(
                 isSameSet(ipRanges, rule.ipRanges),
         );
     if (after.some(isListed)) return undefined;
-    const caIds = [...before, ...after].flatMap((rule) => rule.caIds).filter((id) => id !== "");
-    const table = compareAccess({
-        before: { rules: before, list: [] },
-        after: { rules: after, list: [] },
-        others: [],
-        authorities: new Map(caIds.map((id) => [id, describeMissingAuthority(id)])),
-        kind: "plain",
-        unknown: [],
-        now: now(),
-    });
-    const isNarrowed = table?.rows?.every(({ sign }) => sign === "-") === true;
-    const kept = after.flatMap(({ ipRanges }) => (isNarrowed ? ipRanges : []));
-    const notes = kept.length === 0 ? [] : formatParagraph(`The rule keeps ${joinNames(kept)}.`);
-    return table && { ...table, title: "the account, by this rule", unchanged: 0, notes };
+    // With several providers, the state does not tell which rules are in this account.
+    const { providers, singleRules = [] } = declared.accounts ?? {};
+    const deployed = providers?.length === 1 ? singleRules.flatMap(read) : [];
+    const caIds = [...before, ...after, ...deployed].flatMap((rule) => rule.caIds).filter((id) => id !== "");
+    const compare = (former: readonly ComparedRule[]) =>
+        compareAccess({
+            before: { rules: former, list: [] },
+            after: { rules: after, list: [] },
+            others: [],
+            authorities: new Map(caIds.map((id) => [id, describeMissingAuthority(id)])),
+            kind: "plain",
+            unknown: [],
+            now: now(),
+        });
+    const table = compare(before);
+    if (table === undefined) return undefined;
+    const { rows: own = [] } = table;
+    const rows = [
+        ...own.filter(({ sign }) => sign === "-"),
+        ...(compare([...before, ...deployed])?.rows ?? []).filter(({ sign }) => sign === "+"),
+    ];
+    const kept = own.every(({ sign }) => sign === "-") ? after.flatMap(({ ipRanges }) => ipRanges) : [];
+    const notes = [
+        ...(kept.length === 0 ? [] : [`The rule keeps ${joinNames(kept)}.`]),
+        ...(rows.length < own.length
+            ? [`"${after[0]?.name}" admits callers whom the stack's rules admit today.`]
+            : []),
+    ].flatMap((note) => formatParagraph(note));
+    return { ...table, title: "the account, by this rule", rows, unchanged: 0, notes };
 }

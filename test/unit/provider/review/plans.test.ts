@@ -249,4 +249,14 @@ describe("this package's resources", () => {
         });
         expect(listLines([rule], [])).toEqual(["- 192.0.2.0/24: with an access key alone"]);
     });
+
+    test("a renamed rule of OUTSCALE only loses the ranges that it drops", () => {
+        const rule = (name, ...ipRanges) =>
+            declare("pulumi-nodejs:dynamic/outscale:ApiAccessRule", name, { ipRanges });
+        const office = rule("office", "192.0.2.0/24", "198.51.100.7");
+        expect(listLines([office], [rule("hq", "192.0.2.0/24", "198.51.100.0/24")])).toEqual([]);
+        expect(listLines([office], [rule("hq", "192.0.2.0/24")])).toEqual([
+            "- 198.51.100.7: with an access key alone",
+        ]);
+    });
 });

@@ -28,6 +28,30 @@ describe("the rule by which Pulumi gets in", () => {
         );
     });
 
+    it("is kept by the preview, unless a new rule takes the address over", async () => {
+        const stack = await openClosed();
+        const narrowed = rules("203.0.113.128/25");
+        await expect(stack.preview(narrowed)).rejects.toThrow(`no rule admits its address, ${OUTSIDE}`);
+        const moved = () => [new outscale.ApiAccessRule("second", { ipRanges: [OUTSIDE] }), narrowed()];
+        expect((await stack.preview(moved)).printed).toContain("- 203.0.113.0/24");
+        expect((await stack.preview(rules("203.0.113.0/25"))).printed).toContain("keeps 203.0.113.0/25");
+    });
+
+    it("gains nobody by a new name, but for the ranges that it adds", async () => {
+        const stack = await openClosed();
+        const renamed =
+            (...added) =>
+            () => [
+                rules(undefined)(),
+                new outscale.ApiAccessRule("ci", { ipRanges: ["203.0.113.0/24", ...added] }),
+            ];
+        expect((await stack.preview(renamed("192.0.2.0/24"))).printed.match(/^\+.*/gm)).toEqual([
+            "+ 192.0.2.0/24: with an access key alone (ci)",
+        ]);
+        expect(await stack.up(renamed())).toContain("by this rule: no change");
+        expect(canCall(stack.account, OUTSIDE)).toBe(true);
+    });
+
     it("outlasts a destroy", async () => {
         const stack = await openClosed();
         await expect(stack.startProvider().destroy()).rejects.toThrow("would lock out Pulumi itself");
