@@ -13,7 +13,7 @@ import { refuseExcessiveExtension, refuseRevivalOnAdoption, releaseKey, warnOfRe
 import { checkAccessKey, accessKeySchema, findUnboundedKeyFailures, type AccessKeyInputs } from "./inputs";
 import { canRemovePreviousKey, toPreviousKey, computeExpirationDate, type PreviousKey } from "./timing";
 import { createVerifiedKey, removePendingKeys } from "./creation";
-import { findKeyDrift, hasSameSettings } from "./drift";
+import { ADOPTED_KEY_REMEDY, findKeyDrift, hasSameSettings } from "./drift";
 import {
     announceReplacement,
     announceRotation,
@@ -142,18 +142,18 @@ export const accessKey: ResourceType<AccessKeyInputs, AccessKeyState, OutscaleAp
         const api = await getApiForRefresh(context, state);
         const keys = await listKeysIfUserExists(api, state.userName, CACHED);
         const liveKey = findKey(keys, state.accessKeyId);
-        const previousExists = findKey(keys, state.previous?.accessKeyId) !== undefined;
+        const { previous, ...withoutPrevious } = state;
+        const previousExists = findKey(keys, previous?.accessKeyId) !== undefined;
+        const kept = previousExists ? state : withoutPrevious;
         if (liveKey === undefined) {
             await refuseIfRootKeysHidden(api, state.userName);
-            // The current key was deleted (`gone`). The resource stays in state while it has a previous key to remove.
-            return previousExists ? { id, state: { ...state, gone: true } } : undefined;
+            // A deleted key stays in the state, so that `status` reports it. Only an import has neither of these.
+            const isKept = previousExists || (state.secretKey ?? state.found) !== undefined;
+            return isKept ? { id, state: { ...kept, gone: true } } : undefined;
         }
-        const { previous, gone: _gone, tag: _tag, expirationDate: _date, ...rest } = state;
+        const { gone: _gone, tag: _tag, expirationDate: _date, ...rest } = kept;
         const mark = state.gone !== true && wasEnded(liveKey, state) && { isEnded: true as const };
-        return {
-            id,
-            state: { ...rest, ...pickSettings(liveKey), ...mark, ...(previousExists ? { previous } : {}) },
-        };
+        return { id, state: { ...rest, ...pickSettings(liveKey), ...mark } };
     },
 
     async update(id, state, inputs, context) {
@@ -310,7 +310,9 @@ async function adoptKey(
     refuseRevivalOnAdoption(accessKeyId, liveKey, state, now);
     if (inputs.state === "ACTIVE" && liveKey.isTrusted !== true)
         assertWithoutSecureMode(`adopt the access key ${accessKeyId}`, await readPolicy(api));
-    const adopted = { ...state, found: pickSettings(liveKey) };
+    // A key without a date is never trusted, but may be once it has one.
+    const trust = liveKey.expirationDate !== undefined && { isTrusted: liveKey.isTrusted === true };
+    const adopted = { ...state, found: { ...pickSettings(liveKey), ...trust } };
     if (hasSameSettings(liveKey, state)) return adopted;
     await refuseExcessiveExtension(api, liveKey, state.expirationDate, now);
     try {
@@ -341,6 +343,6 @@ function adoptedKeyGoneError(accessKeyId: string): PortcullisError {
         code: "AmbiguousMatch",
         property: "adoptId",
         problem: `The adopted access key ${accessKeyId} is gone from the account.`,
-        remedy: `Remove it from the program, or correct ${nameArgument("adoptId")}, and run \`pulumi refresh\`.`,
+        remedy: ADOPTED_KEY_REMEDY,
     });
 }

@@ -31,6 +31,9 @@ export async function findKeyDrift(
     return NOTHING_CHANGED;
 }
 
+export const ADOPTED_KEY_REMEDY =
+    "Remove it from the program, and run `pulumi up`. If its holder needs a key, declare one under another name.";
+
 export const ENDED_KEY_ADVICE = `No update undoes that. Once a key that Pulumi has made no longer works, \`pulumi up --refresh\` replaces it. To bring this one back, deploy it with ${nameArgument("state", '"INACTIVE"')}, and then without.`;
 
 export function hasSameSettings(left: KeySettings, right: KeySettings): boolean {

@@ -18,6 +18,7 @@ export interface KeyChange {
     readonly loss?: string | undefined;
 }
 
+/** Fails for a key that a refresh found deleted. */
 const keySchema = accessKeySchema
     .pick({
         userName: true,
@@ -32,6 +33,7 @@ const keySchema = accessKeySchema
         since: z.string(),
         found: z.unknown().optional(),
         isEnded: z.boolean().optional(),
+        gone: z.literal(false).optional(),
     });
 const auditSchema = keyAuditSchema.pick({ expire: true, remove: true }).extend({
     dates: keyAuditSchema.shape.expire,
@@ -41,7 +43,7 @@ const auditSchema = keyAuditSchema.pick({ expire: true, remove: true }).extend({
 const toMs = (duration: unknown): number =>
     (typeof duration === "string" ? tryParseDuration(duration) : undefined) ?? 0;
 
-/** A rotation is no change. An adopted key works before its resource does. */
+/** A rotation is no change. An adopted key works before its resource does. A deleted key counts as not deployed. */
 export function describeKeyChange(
     outputs: unknown,
     inputs: UncheckedInputs | undefined,

@@ -14,12 +14,12 @@ export interface AccessKeyState extends AccessKeyInputs {
     readonly previous?: PreviousKey | undefined;
     /** The earlier key, if it ended before `inUse` named the current one. Its holder may be locked out. */
     readonly missedHandover?: { readonly accessKeyId: string; readonly endedAt: string } | undefined;
-    /** Set by a refresh if the current key was deleted but the previous key still exists. */
+    /** Set by a refresh if the current key was deleted. */
     readonly gone?: true | undefined;
     /** Set if somebody else has deactivated the key, or has brought its end forward. No update undoes that. */
     readonly isEnded?: true | undefined;
     /** The original settings of an adopted key. Deletion deactivates the key, and restores those that do not revive it. */
-    readonly found?: KeySettings | undefined;
+    readonly found?: (KeySettings & { readonly isTrusted?: boolean }) | undefined;
 }
 
 /** Checks whether the key's creation failed halfway, so that the key still has the temporary tag of a new key. */

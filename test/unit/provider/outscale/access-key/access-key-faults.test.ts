@@ -214,7 +214,7 @@ test("a user who is gone took the key along", async () => {
     const { users, keys, ...rest } = account.snapshot();
     account.restore({ ...rest, users: [], keys: keys.filter(({ UserName }) => UserName === null) });
     expect(users).toHaveLength(1);
-    expect(await accessKey.read(id, state, startProcess(account).context)).toBeUndefined();
+    expect((await accessKey.read(id, state, startProcess(account).context))?.state.gone).toBe(true);
     await accessKey.delete(id, state, startProcess(account).context);
 });
 

@@ -326,13 +326,13 @@ describe("removing keys", () => {
         await accessKey.delete(first.id, rotated, startProcess(account, { now }).context);
     });
 
-    test("a key that is gone is read as nothing, a previous one that is gone is forgotten", async () => {
+    test("a key that is gone is marked so, a previous one that is gone is forgotten", async () => {
         const { account } = accountWithClock();
         const { id, state } = await accessKey.create(inputs(), startProcess(account).context);
         const previous = { accessKeyId: "A".repeat(20), retiresAt: NOW.toISOString() };
         const live = await accessKey.read(id, { ...state, previous }, startProcess(account).context);
         expect(live?.state).toEqual(state);
         account.execute("DeleteAccessKey", { AccessKeyId: id }, { sourceAddress: OUTSIDE });
-        expect(await accessKey.read(id, state, startProcess(account).context)).toBeUndefined();
+        expect((await accessKey.read(id, state, startProcess(account).context))?.state.gone).toBe(true);
     });
 });
