@@ -1,5 +1,9 @@
 /** Builds the report of `portcullis status` from a stack's state. */
-import type { ExportedState, StateDetails } from "../../provider/engine/state/exported-state";
+import type {
+    ExportedResource,
+    ExportedState,
+    StateDetails,
+} from "../../provider/engine/state/exported-state";
 import { findAttached } from "../../provider/aws/access/attached";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
@@ -21,7 +25,7 @@ export function assessStack(
     period: Period,
     liveFindings: readonly Finding[] = [],
 ): StackReport {
-    const details = sortDetails(unsorted);
+    const details = prepareDetails(unsorted, liveFindings);
     const components = chooseRecoveries(
         sortBy(readPrintableAccess(details, period.now), ({ name, id }) => [name, id]),
         period.now,
@@ -43,7 +47,7 @@ export function assessStack(
             ...listFindings(details, components, listChildren, period.now),
             ...findFormerSecretIds(details, listChildren, liveFindings, period.now),
             ...sortBy(liveFindings, ({ component, topic, text }) => [component, topic, text]).map(
-                ({ secretIds: _listed, ...finding }) => ({
+                ({ secretIds: _listed, modes: _modes, ...finding }) => ({
                     ...finding,
                     differences: finding.differences?.toSorted(),
                     additions: finding.additions?.toSorted(),
@@ -54,12 +58,21 @@ export function assessStack(
     });
 }
 
-/** The order in a state depends on which resource was deployed first. */
-function sortDetails(details: StateDetails): StateDetails {
+/** Sorts a state, whose order depends on which resource was deployed first, and adds the accounts' live modes. */
+function prepareDetails(details: StateDetails, liveFindings: readonly Finding[]): StateDetails {
+    const modes = new Map(
+        liveFindings
+            .flatMap(({ modes: own = [] }) => own)
+            .flatMap(({ urns, ...mode }) => urns.map((urn) => [urn, mode] as const)),
+    );
+    const addMode = (resource: ExportedResource): ExportedResource => {
+        const liveMode = modes.get(resource.urn);
+        return liveMode ? { ...resource, outputs: { ...resource.outputs, liveMode } } : resource;
+    };
     const sortState = <State extends ExportedState>(state: State): State => ({
         ...state,
         // With the tilde, AccountMfa's last audit, `-keys`, stays behind its first, `-keys-found`.
-        resources: sortBy(state.resources, ({ urn, id }) => [`${urn}~`, id]),
+        resources: sortBy(state.resources.map(addMode), ({ urn, id }) => [`${urn}~`, id]),
         interrupted: state.interrupted.toSorted(),
     });
     return {

@@ -6,6 +6,7 @@ import {
     type StateDetails,
 } from "../../provider/engine/state/exported-state";
 import { filterByToken, parseComponentUrn } from "../../provider/engine/state/stored-resources";
+import { listEndedKeys } from "../../provider/outscale/stored-access/ended-keys";
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
 import { listClauses } from "../../provider/shared/iam/statements";
@@ -39,6 +40,11 @@ export function listFindings(
         ...checkDeployment(details),
         ...findUnfinishedComponents(details, components),
         ...findUnfinishedKeys(details),
+        ...listEndedKeys(details.state.resources, now).map((key): Finding => ({
+            ...key,
+            topic: "keys",
+            state: key.remedy === undefined ? "ok" : "attention",
+        })),
         ...findUnsettledShares(details),
         ...checkComponentTypes(details),
         ...checkImageAges(details, now),

@@ -1,4 +1,5 @@
 /** Defines the report of `portcullis status`, which `--json` prints as it is, and derives the exit code from it. */
+import type { LiveMode } from "../../provider/outscale/stored-access/gate";
 
 export type State = "ok" | "attention" | "unknown";
 
@@ -76,6 +77,8 @@ export interface Finding {
     readonly unchecked?: readonly string[] | undefined;
     /** The accessors that Vault lists, by the AppRole's path. No report has them. */
     readonly secretIds?: Readonly<Record<string, readonly string[]>>;
+    /** The modes of OUTSCALE accounts, each with the URNs of its resources. No report has them. */
+    readonly modes?: readonly (LiveMode & { readonly urns: readonly string[] })[] | undefined;
 }
 
 export interface StackReport {

@@ -150,14 +150,16 @@ function explainError(error: unknown): Pick<PortcullisError, "problem" | "remedy
 
 /** Joins two findings on one topic. The worse state wins, and a bad finding leaves out the text of a good one. */
 function mergeFindings(first: Answer, second: Answer): Answer {
-    const lists = (["differences", "additions", "unchecked", "strayPaths"] as const).flatMap((key) => {
-        if (first[key] === undefined && second[key] === undefined) return [];
-        // A finding with few differences has them all in its text.
-        const items = [first, second].flatMap(
-            (each) => each[key] ?? (key === "differences" && each.state === "attention" ? each.text : []),
-        );
-        return [[key, items] as const];
-    });
+    const lists = (["differences", "additions", "unchecked", "strayPaths", "modes"] as const).flatMap(
+        (key) => {
+            if (first[key] === undefined && second[key] === undefined) return [];
+            // A finding with few differences has them all in its text.
+            const items = [first, second].flatMap<unknown>(
+                (each) => each[key] ?? (key === "differences" && each.state === "attention" ? each.text : []),
+            );
+            return [[key, items] as const];
+        },
+    );
     const needsSecrets = first.needsSecrets ?? second.needsSecrets;
     return {
         ...mergeVerdicts(first, second),

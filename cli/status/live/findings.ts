@@ -36,9 +36,9 @@ export async function listLiveFindings(
                 (path) => `${path} is not in the program: delete it with \`bao delete\`.`,
             ),
         ].join(" ");
-        const { state, at } = result;
+        const { state, at, modes } = result;
         const masked = MASKED_LISTS.flatMap(([key, line]) => (result[key] ? [[key, [line]] as const] : []));
         const remedy = state === "ok" ? undefined : MASKED_REMEDY;
-        return { component, topic, state, text, at, remedy, ...Object.fromEntries(masked) };
+        return { component, topic, state, text, at, remedy, modes, ...Object.fromEntries(masked) };
     });
 }

@@ -1,6 +1,7 @@
 /** Compares the access rules, CAs, policy and keys of a live OUTSCALE account with what a program has declared. */
 import { z } from "zod";
 import { parseResourceName, type ExportedResource } from "../../../provider/engine/state/exported-state";
+import { listVisibleKeys } from "../../../provider/outscale/access-key/account-keys";
 import { createOutscaleApi, type OutscaleApi } from "../../../provider/outscale/api/client";
 import { isPermissionDenied } from "../../../provider/outscale/api/errors";
 import { extractAccountEvidence } from "../../../provider/outscale/binding/evidence";
@@ -19,6 +20,7 @@ import { readCasIfOffered } from "../../../provider/outscale/rule/rule-calls";
 import { hasSameRanges } from "../../../provider/outscale/rule/rule-equality";
 import { resolveAccountSettings } from "../../outscale/access/account-settings";
 import { readState } from "../../outscale/explain/read-state";
+import { ignoreIf } from "../../../provider/shared/errors";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType, parseAll } from "./deployed";
 import { compareKeys, listDeclaredKeys } from "./outscale-keys";
@@ -59,12 +61,12 @@ export function listOutscaleProbes(resources: readonly ExportedResource[]): read
             find("AccessKey") ?? group.find(({ outputs }) => Object.keys(outputs.dates ?? {}).length > 0);
         const { parent = "", name = "" } = access ?? key ?? {};
         const component = parent.includes("portcullis:") ? parseResourceName(parent) : name;
-        const toProbe = (subject: string, check: typeof checkAccount, mayBeDenied: boolean): Probe => ({
+        const toProbe = (subject: string, check: typeof checkKeys, mayBeDenied: boolean): Probe => ({
             component,
             topic: "drift",
             subject,
             run: (context) =>
-                check(group, context).catch((error: unknown) => {
+                check(group, context, access !== undefined).catch((error: unknown) => {
                     if (!mayBeDenied || !isPermissionDenied(error)) throw error;
                     return {
                         state: "ok",
@@ -103,12 +105,32 @@ async function connect(
     });
 }
 
-async function checkKeys(resources: readonly ExportedResource[], context: ProbeContext): Promise<Verdict> {
+async function checkKeys(
+    resources: readonly ExportedResource[],
+    context: ProbeContext,
+    hasAccountProbe: boolean,
+): Promise<Verdict> {
     const declared = listDeclaredKeys(resources);
     const api = await connect(resources, context);
-    return compareKeys(api, declared, async () => {
+    const verdict = await compareKeys(api, declared, async () => {
         await assertStackAccount(api, resources, (await api.call("ReadApiAccessRules", {})).ApiAccessRules);
     });
+    if (hasAccountProbe) return verdict;
+    const policy = await readPolicy(api).catch(ignoreIf(isPermissionDenied));
+    if (policy) return { ...verdict, modes: await readModes(api, resources, policy) };
+    const unchecked = [...(verdict.unchecked ?? []), "the secure mode: ReadApiAccessPolicy is denied"];
+    return { ...verdict, unchecked };
+}
+
+async function readModes(
+    api: OutscaleApi,
+    resources: readonly ExportedResource[],
+    { requireTrustedEnv, secureMode = false }: Policy,
+): Promise<Verdict["modes"]> {
+    const visible = secureMode ? await listVisibleKeys(api).catch(ignoreIf(isPermissionDenied)) : undefined;
+    const trust = (visible?.keys ?? []).map((key) => [key.accessKeyId, key.isTrusted === true] as const);
+    const urns = resources.map(({ urn }) => urn);
+    return [{ urns, requireTrustedEnv, secureMode, isTrusted: Object.fromEntries(trust) }];
 }
 
 async function checkAccount(resources: readonly ExportedResource[], context: ProbeContext): Promise<Verdict> {
@@ -168,7 +190,8 @@ async function checkAccount(resources: readonly ExportedResource[], context: Pro
     if (liveCas === undefined) seen.push(changed("The CAs cannot be compared.", WITHOUT_CA_CALLS));
     if (proven.includes(undefined))
         seen.push({ kind: "unchecked", text: "rules that a refresh found deleted: their list is encrypted" });
-    return judgeObservations(seen, "The access rules are as deployed.");
+    const modes = await readModes(api, resources, livePolicy);
+    return { ...judgeObservations(seen, "The access rules are as deployed."), modes };
 }
 
 /** Recognises the account by its id, or else by a rule or CA of the stack: old states and some keys lack the id. */

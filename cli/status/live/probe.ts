@@ -11,7 +11,10 @@ export type LiveTopic = "drift" | "health" | "version" | "workers" | "snapshot" 
 /** A list keeps apart a step that another probe of the same topic may ask for too, so that it is printed once. */
 export type Remedy = string | readonly string[];
 
-export interface Verdict extends Pick<Finding, "differences" | "additions" | "unchecked" | "secretIds"> {
+export interface Verdict extends Pick<
+    Finding,
+    "differences" | "additions" | "unchecked" | "secretIds" | "modes"
+> {
     readonly state: "ok" | "attention" | "unknown";
     /** One or more sentences. If the state is unknown, they give the reason. */
     readonly text: string;

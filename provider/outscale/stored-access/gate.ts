@@ -41,6 +41,13 @@ const policySchema = z.object({
     onlyRelax: z.boolean().catch(false),
 });
 
+const liveModeSchema = policySchema.omit({ onlyRelax: true }).extend({
+    /** By key id. */
+    isTrusted: z.record(z.string(), z.boolean()).optional(),
+});
+/** What `status --live` has read. It adds that to the outputs of the account's resources, as `liveMode`. */
+export type LiveMode = z.output<typeof liveModeSchema>;
+
 const MAX_ADDRESSES = 3;
 const FIX = "Add the new access first, deploy, and only then remove the old one.";
 
@@ -81,12 +88,10 @@ export function readGate(
     return [{ owner, gates: [gate] }, ...unread];
 }
 
-export function readStoredPolicy(
-    resources: readonly StoredResource[],
-): z.output<typeof policySchema> | undefined {
-    return parseResources(resources, "outscale:ApiAccessPolicy", policySchema).parsed.find(
-        ({ state }) => !state.onlyRelax,
-    )?.state;
+export function readStoredPolicy(resources: readonly StoredResource[]): LiveMode | undefined {
+    const live = z.object({ liveMode: liveModeSchema }).safeParse(resources[0]?.outputs).data?.liveMode;
+    const { parsed } = parseResources(resources, "outscale:ApiAccessPolicy", policySchema);
+    return live ?? parsed.find(({ state }) => !state.onlyRelax)?.state;
 }
 
 export function formatTitle(resources: readonly StoredResource[], { type, name }: Owner): string {

@@ -20,16 +20,16 @@ const keySchema = ownedKeySchema.extend({
     tag: z.string().optional().catch(undefined),
     gone: z.boolean().optional(),
     secretKey: z.unknown().optional(),
+    found: z.object({ isTrusted: z.boolean().optional() }).optional().catch({}),
     previous: z.object({ accessKeyId: z.string(), expirationDate: z.string().optional() }).optional(),
 });
 
 interface StoredKey {
+    /** It lacks `isTrusted` only if that is not known. */
     readonly key: OwnedKey;
     /** The name of its AccessKey resource. Absent if only a KeyAudit has seen the key. */
     readonly name?: string;
     readonly isPrevious?: true;
-    /** Whether its resource has created it, so that it is not trusted. Absent without a resource. */
-    readonly isMade?: boolean;
 }
 
 /** Returns undefined if the state has no resource that knows keys. */
@@ -48,23 +48,49 @@ export function listStoredKeys(
     );
     const audited = (later.length > 0 ? later : audits.parsed)
         .flatMap(({ state }) => state.keys)
-        .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId));
+        .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId))
+        .map((key) => ({ isTrusted: false, ...key }));
+    const liveTrust = readStoredPolicy(resources)?.isTrusted;
     const own = managed.parsed.flatMap(
-        ({ resource: { name }, state: { previous, gone, secretKey, ...key } }): StoredKey[] => [
-            ...(gone === true ? [] : [{ key, name, isMade: secretKey !== undefined }]),
+        ({ resource: { name }, state: { previous, gone, secretKey, found, ...key } }): StoredKey[] => [
+            ...(gone === true
+                ? []
+                : [
+                      {
+                          key: {
+                              ...key,
+                              isTrusted:
+                                  secretKey === undefined &&
+                                  key.expirationDate !== undefined &&
+                                  (
+                                      audited.find(({ accessKeyId }) => accessKeyId === key.accessKeyId) ??
+                                      found
+                                  )?.isTrusted,
+                          },
+                          name,
+                      },
+                  ]),
             ...(previous === undefined
                 ? []
                 : [
                       {
-                          key: { ...key, state: "ACTIVE", expirationDate: undefined, ...previous },
+                          key: {
+                              ...key,
+                              state: "ACTIVE",
+                              expirationDate: undefined,
+                              ...previous,
+                              isTrusted: false,
+                          },
                           name,
                           isPrevious: true,
-                          isMade: true,
                       } as const,
                   ]),
         ],
     );
-    const all: StoredKey[] = [...audited.map((key) => ({ key })), ...own];
+    const all: StoredKey[] = [...audited.map((key) => ({ key })), ...own].map((each) => ({
+        ...each,
+        key: { ...each.key, isTrusted: liveTrust?.[each.key.accessKeyId] ?? each.key.isTrusted },
+    }));
     // A key can be both audited and managed. The managed one comes last, so it wins.
     return { keys: [...new Map(all.map((each) => [each.key.accessKeyId, each])).values()], unread };
 }
@@ -78,10 +104,8 @@ export function readKeyGate(
     const { keys = [], unread = [] } = listStoredKeys(resources) ?? {};
     const isSecure = readStoredPolicy(resources)?.secureMode === true;
     const entries = keys
-        .filter(
-            ({ key, isMade }) => isKeyValid(key, now) && !(isSecure && (isMade ?? key.isTrusted !== true)),
-        )
-        .map((key) => toEntry(key, `${owner.name}-key-`))
+        .filter(({ key }) => isKeyValid(key, now) && !(isSecure && key.isTrusted === false))
+        .map((key) => toEntry(key, owner, isSecure))
         .sort((a, b) => Number(a.who > b.who) - Number(a.who < b.who));
     if (entries.length + unread.length === 0) return [];
     const gate = {
@@ -100,20 +124,25 @@ export function readKeyGate(
     return [{ owner, gates: [gate] }, ...unread];
 }
 
-function toEntry({ key, name, isPrevious }: StoredKey, prefix: string): Entry {
+export function toLabel(name: string, owner: Owner): string {
+    const prefix = `${owner.name}-key-`;
+    return name.startsWith(prefix) ? name.slice(prefix.length) : name;
+}
+
+function toEntry({ key, name, isPrevious }: StoredKey, owner: Owner, isSecure: boolean): Entry {
     const { accessKeyId, userName, expirationDate } = key;
     // Only an audit is known to run as the root user.
     const user =
         name !== undefined && userName === undefined
             ? "the user that Pulumi deploys as"
             : describeOwner(userName);
-    const label = name?.startsWith(prefix) === true ? name.slice(prefix.length) : name;
     return {
-        who: label === undefined ? accessKeyId : `${label} (${accessKeyId})`,
+        who: name === undefined ? accessKeyId : `${toLabel(name, owner)} (${accessKeyId})`,
         how: [
             `with ${isPrevious ? "an earlier" : "a"} key of ${user}`,
             ...(expirationDate === undefined ? ["which never expires"] : []),
             ...(name === undefined ? ["as last audited"] : []),
+            ...(isSecure && key.isTrusted === undefined ? ["if it is trusted"] : []),
         ].map((text) => [text]),
         conditions: { accessKey: { equals: accessKeyId } },
         ...(expirationDate !== undefined && { notAfter: expirationDate }),

@@ -18,6 +18,8 @@ const optionalText = z.string().optional().catch(undefined);
 const keySchema = z.object({
     accessKeyId: optionalText,
     state: optionalText,
+    gone: z.boolean().optional(),
+    isEnded: z.boolean().optional(),
     expirationDate: z.string().optional(),
     lifetime: optionalText,
     rotateBefore: optionalText,
@@ -52,7 +54,7 @@ export function readKeyExpiries(resources: readonly StoredResource[]): readonly 
     const keys = parseResources(current, "outscale:AccessKey", keySchema);
     const audits = parseResources(current, "outscale:KeyAudit", auditSchema);
     const managed = keys.parsed.flatMap(({ resource: { name }, owner, state }) => {
-        if (state.state === "INACTIVE") return [];
+        if (state.state === "INACTIVE" && state.isEnded !== true) return [];
         const prefix = `${owner.name}-key-`;
         const label = name.startsWith(prefix) ? name.slice(prefix.length) : undefined;
         const delivery = describeHandover(state.userName, label);
@@ -82,7 +84,8 @@ function addOwnKey(expiries: readonly Expiry[], ownEnd: string | undefined): rea
 }
 
 function listCurrentKey(name: string, key: StoredKey): readonly Expiry[] {
-    if (key.expirationDate === undefined) return [];
+    // An ended key has a finding instead: no step renews it.
+    if (key.expirationDate === undefined || key.gone === true || key.isEnded === true) return [];
     const id = key.accessKeyId === undefined ? "" : ` (${key.accessKeyId})`;
     return [{ what: `the access key "${name}"${id}`, at: key.expirationDate, ...describeSteps(key) }];
 }

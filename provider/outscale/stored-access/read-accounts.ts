@@ -47,7 +47,7 @@ export function readAccounts(
 }
 
 /** Each AccountMfa is one account. A plain resource belongs to the account that has the same provider. */
-function groupByAccount(resources: readonly StoredResource[]): readonly Account[] {
+export function groupByAccount(resources: readonly StoredResource[]): readonly Account[] {
     const prefixes = toEngineTypes("outscale:");
     const accounts = new Map<string, Account>();
     const plain: StoredResource[] = [];

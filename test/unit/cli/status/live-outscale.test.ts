@@ -77,6 +77,7 @@ test("an unchanged account is in order", async () => {
         topic: "drift",
         state: "ok",
         text: "The access rules are as deployed. The declared access keys are as deployed.",
+        modes: [expect.objectContaining({ secureMode: false })],
     });
 });
 

@@ -243,9 +243,15 @@ test("keys are those that the program made and that an audit found; the policy i
         of("ApiAccessPolicy", "relaxed", { requireTrustedEnv: true, onlyRelax: true }),
         of("ApiAccessPolicy", "policy", { maxAccessKeyExpiration: "90d", requireTrustedEnv: true }),
     ]);
-    const owned = { userName: "ci", state: "ACTIVE", tag: "p/s key" };
+    const owned = { userName: "ci", state: "ACTIVE", tag: "p/s key", isTrusted: false };
     expect(snapshot.keys).toEqual([
-        { accessKeyId: "HAND", state: "ACTIVE", tag: "by hand", expirationDate: "2026-09-01T00:00:00.000Z" },
+        {
+            accessKeyId: "HAND",
+            state: "ACTIVE",
+            tag: "by hand",
+            isTrusted: false,
+            expirationDate: "2026-09-01T00:00:00.000Z",
+        },
         { accessKeyId: "NEW", ...owned, expirationDate: "2026-10-01T00:00:00.000Z" },
         { accessKeyId: "BEFORE", ...owned },
     ]);
