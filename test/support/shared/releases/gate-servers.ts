@@ -18,7 +18,7 @@ import { HOLDER_FILES, writeFiles } from "../../vault/production-files";
 import { createSigningKey, startIssuer } from "../../vault/vault-access-program";
 import { VaultScene } from "../../vault/vault-scene";
 import type { Missing } from "../skip";
-import type { Placeholders } from "./stack-record";
+import { RECORDED_NODE, type Placeholders } from "./stack-record";
 
 export interface GateFolders {
     /** The stack's folder in test/fixtures. */
@@ -172,7 +172,7 @@ async function prepareVault({ home, onClose }: GateFolders, url: string): Promis
     return {
         environment: { VAULT_CLIENT_CERT: scene.alice.certificate, VAULT_CLIENT_KEY: scene.alice.privateKey },
         // The identity provider's address stays, because the state has it in a secret. Only a sign-in would call it.
-        placeholders: [[node.url, "https://node.invalid"]],
+        placeholders: [[node.url, RECORDED_NODE]],
         async afterUp({ request, certManager }, index) {
             const { roleId, wrappingToken: token } = appRoleSchema.parse(certManager?.value);
             const { data } = unwrappedSchema.parse(

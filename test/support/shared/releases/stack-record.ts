@@ -13,6 +13,8 @@ const LEFT_OUT = /\/hsm\/(cloudhsm-cli|lock|\.gitignore|[a-z]+\.key|sessions\/.*
 const POSITIONS = ["sourcePosition", "stackTrace"];
 
 export const DEFAULT_PROVIDER = /pulumi:providers:[^:]+::default/;
+/** The address, and so the id, of a recorded VaultInitialization. Its node only ran during the recording. */
+export const RECORDED_NODE = "https://node.invalid";
 
 const recordForm = z.object({
     /** When it was made, ISO 8601. */

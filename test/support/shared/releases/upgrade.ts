@@ -1,14 +1,24 @@
 /** Checks the first update of a recorded stack with today's code, and the protection that it brings. */
 import assert from "node:assert/strict";
 import type { PulumiFn } from "@pulumi/pulumi/automation";
+import { z } from "zod";
 import type { EngineStack, RunResult } from "../../../../tools/pulumi/engine";
 import type { ResourceEvent } from "../../../../tools/pulumi/events";
 import { failureOf } from "../secrets";
-import { countResources, DEFAULT_PROVIDER } from "./stack-record";
+import { countResources, DEFAULT_PROVIDER, RECORDED_NODE } from "./stack-record";
 
 /** It carries a component's protection, and exists only in the state. */
 const ANCHOR_TYPE = "portcullis:index:Anchor";
 const WITHOUT_EFFECT = ["same", "read", "discard", "refresh"];
+
+const resourceSchema = z.object({
+    urn: z.string(),
+    type: z.string(),
+    id: z.string().optional(),
+    inputs: z.unknown().optional(),
+    outputs: z.unknown().optional(),
+});
+const stateSchema = z.object({ resources: z.array(resourceSchema) });
 
 /** Lists the steps that change a resource other than an anchor, a leftover check or a default provider. */
 export function listChanges({ resources }: RunResult): readonly ResourceEvent[] {
@@ -46,10 +56,21 @@ export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
 
 /** Call it after the first update of a stored stack. */
 export async function assertRefreshFindsNothing(stack: EngineStack): Promise<void> {
-    // A recorded VaultInitialization has no server that could answer.
-    const exclude = ["**:VaultInitialization::*"];
+    const before = await readOwnResources(stack);
+    const exclude = before.filter(({ id }) => id === RECORDED_NODE).map(({ urn }) => urn);
     const { changes, stdout } = await stack.refresh({ diff: true, exclude });
     assert.deepEqual(Object.keys(changes), ["same"], stdout);
+    // The engine's count leaves out an output that differs from no input.
+    assert.deepEqual(await readOwnResources(stack), before);
+}
+
+/** Reads the resources that this package's provider or plugin serves. */
+async function readOwnResources(stack: EngineStack) {
+    const { deployment } = await stack.exportState({ showSecrets: true });
+    return stateSchema
+        .parse(deployment)
+        .resources.filter(({ type, id }) => id !== undefined && /^(pulumi-nodejs|portcullis):/.test(type))
+        .sort((one, other) => one.urn.localeCompare(other.urn));
 }
 
 /** Asserts that each of so many components refuses its removal, and that one update lets `destroy` delete them all. */
