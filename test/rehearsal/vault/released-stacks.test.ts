@@ -20,12 +20,14 @@ import { certified, makeTiers } from "../../support/pki/tiers";
 import { changesOf, OPENING } from "../../support/shared/deployment";
 import { requireProviders } from "../../support/shared/providers";
 import { installRelease, type ReleasedPackage } from "../../support/shared/releases/released-package";
+import { releasesWith } from "../../support/shared/releases/releases";
 import { assertRefreshFindsNothing } from "../../support/shared/releases/upgrade";
 import { foundOrSkip, type Skippable } from "../../support/shared/skip";
 import { CLUSTER, clusterArgs, tlsFiles } from "../../support/vault/cluster/cluster-arguments";
 import { carryOutRefreshes } from "../../support/vault/cluster/mock-refreshes";
 import { VaultApi } from "../../support/vault/vault-api";
 import { DOMAIN, outputOf, vaultPkiProgram } from "../../support/vault/vault-pki-program";
+import { VaultScene } from "../../support/vault/vault-scene";
 import { openVault } from "../../support/vault/vault-stack";
 
 const listRemoved = ({ resources }: RunResult): string[] =>
@@ -96,6 +98,7 @@ describe("a Vault stack of a release", function () {
         assert.deepEqual((await stack.up()).outputs, outputs);
         const newNodes = (await refreshes.instances()).filter(({ id }) => !oldNodes.includes(id));
         assert.deepEqual(changesOf(await stack.preview()), {});
+        await assertRefreshFindsNothing(stack);
         return [refreshes.count(), newNodes.length];
     }
 
@@ -190,6 +193,41 @@ describe("a Vault stack of a release", function () {
         const served = await (await fetch(`${awsMock.url}/lists${String(path)}`)).arrayBuffer();
         assert.equal(Buffer.from(served).toString("base64"), lists.intermediate?.replace(/-----.+|\n/g, ""));
     });
+
+    // The recorded stacks have no node for it, so each release initialises one here.
+    for (const { name } of releasesWith("commit.txt")) {
+        it(`keeps the shares of its VaultInitialization, and a refresh finds nothing: ${name}`, async function () {
+            this.timeout(OPENING);
+            const { load, workDir } = foundOrSkip(
+                this,
+                await installRelease(name, join(directory, `initialization-${name}`)),
+            );
+            const scene = foundOrSkip(this, await VaultScene.set(3));
+            closers.push(() => scene.close());
+            // The scene gives arguments that every release takes.
+            const args = scene.given((await scene.emptyNode()).server.url) as current.VaultInitializationArgs;
+            const program =
+                ({ VaultInitialization }: typeof current) =>
+                () => {
+                    const { encryptedShares, condition } = new VaultInitialization("vault", args);
+                    return Promise.resolve({ encryptedShares, condition });
+                };
+            const environment = {
+                VAULT_CLIENT_CERT: scene.alice.certificate,
+                VAULT_CLIENT_KEY: scene.alice.privateKey,
+                VAULT_CACERT: "",
+                PORTCULLIS_VAULT_RECOVERY_TOKEN: "",
+            };
+            const options = { providers: [], environment };
+            const old = await open(program(load("vault") as typeof current), { ...options, workDir });
+            const { outputs } = await old.up();
+
+            const stack = await upgrade(old, program(current), options);
+            assert.deepEqual((await stack.up()).outputs, outputs);
+            await assertRefreshFindsNothing(stack);
+            await stack.preview({ expectNoChanges: true });
+        });
+    }
 
     it("keeps the key, role ids and secret ids of its VaultPki", async function () {
         await requireProviders(this, "vault");
