@@ -66,9 +66,9 @@ export async function assertRefreshFindsNothing(stack: EngineStack): Promise<voi
 
 /** Reads the resources that this package's provider or plugin serves. */
 async function readOwnResources(stack: EngineStack) {
-    const { deployment } = await stack.exportState({ showSecrets: true });
+    const state = await stack.exportState({ showSecrets: true });
     return stateSchema
-        .parse(deployment)
+        .parse(state.deployment)
         .resources.filter(({ type, id }) => id !== undefined && /^(pulumi-nodejs|portcullis):/.test(type))
         .sort((one, other) => one.urn.localeCompare(other.urn));
 }
