@@ -9,7 +9,7 @@ import { filterByToken, parseComponentUrn } from "../../provider/engine/state/st
 import { listEndedKeys } from "../../provider/outscale/stored-access/ended-keys";
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, listValidEntries, type Entry, type Gate } from "../../provider/shared/access/gate";
-import { listClauses } from "../../provider/shared/iam/statements";
+import { listClauses } from "../../provider/shared/iam/clauses";
 import { joinNamesTruncated } from "../../provider/shared/text/join-names";
 import { locatePage } from "../../provider/shared/manual";
 import type { ListChildren } from "./gates";

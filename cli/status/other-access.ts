@@ -9,7 +9,7 @@ import { filterByToken, findOwner, parseComponentUrn } from "../../provider/engi
 import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, readCondition, type Gate } from "../../provider/shared/access/gate";
 import { matchesAny } from "../../provider/shared/access/patterns";
-import { formatCondition, listClauses } from "../../provider/shared/iam/statements";
+import { formatCondition, listClauses } from "../../provider/shared/iam/clauses";
 import { initializationSchema } from "../../provider/vault/initialization/inputs";
 import { parsePgpKey, readPgpName } from "../../provider/vault/initialization/pgp";
 import { WHOLE_STACK } from "./findings";

@@ -1,6 +1,6 @@
 /** Compares who may assume the IAM role of a service account, and the role's boundary, with the deployed role. */
 import type * as pulumi from "@pulumi/pulumi";
-import { listClauses } from "../../provider/shared/iam/statements";
+import { listClauses } from "../../provider/shared/iam/clauses";
 import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
 import type { ReadValue } from "../shared/access/setting-values";
 import type { PolicyDocument } from "../shared/iam/policies";

@@ -3,7 +3,8 @@
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_iam-condition-keys.html#condition-keys-wif
  * @see https://docs.aws.amazon.com/service-authorization/latest/reference/list_awssecuritytokenservice.html
  */
-import type { Clause, PolicyCondition } from "../shared/iam/statements";
+import type { Clause as PolicyCondition } from "../shared/access/statements/conditions";
+import type { Clause } from "../shared/iam/clauses";
 
 /** Names of claims, with spaces between them. */
 interface Claims {

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { explicitProviderName } from "../engine/declarations";
 import { parseUrn } from "../engine/engine-names";
+import { UNKNOWN } from "../engine/resource";
 import { SECRET_SIGNATURE, SIGNATURE_KEY } from "../engine/state/exported-state";
 import { UNKNOWN_SENTINELS } from "../engine/unknown-sentinels";
 import type { Sides } from "../shared/grants/compare";
@@ -101,7 +102,8 @@ function toResource(urn: string, state: Properties, changed: readonly string[] |
 }
 
 /** With `--show-secrets`, the events have each secret's value, but still mark it. */
-function hideValues(value: unknown): unknown {
+export function hideValues(value: unknown): unknown {
+    if (value === UNKNOWN) return NOT_KNOWN_YET;
     if (typeof value === "string") return UNKNOWN_SENTINELS.has(value) ? NOT_KNOWN_YET : value;
     if (typeof value !== "object" || value === null) return value ?? undefined;
     if (Array.isArray(value)) return value.map(hideValues);

@@ -1,35 +1,13 @@
 /** Extracts the steps that concern OUTSCALE's access rules from the output of `pulumi preview --json`. */
-import { z } from "zod";
 import { toEngineTypes } from "../../../provider/engine/engine-names";
 import { parseResourceName } from "../../../provider/engine/state/exported-state";
-import { parseJson } from "../../../provider/shared/input/json";
+import { parsePlanText, type Step } from "../../../provider/review/plan-text";
+import { toProperties, toText, type Properties } from "../../../provider/shared/grants/stack";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import { invalidFlagError } from "../../shared/files";
 
 const PREVIEW_REMEDY = "Use the output of `pulumi preview --json`, unchanged.";
-
-const propertiesSchema = z.record(z.string(), z.unknown()).default({});
-const resourceSchema = z.object({
-    type: z.string(),
-    id: z.string().optional(),
-    provider: z.string().default(""),
-    inputs: propertiesSchema,
-    outputs: propertiesSchema,
-});
-const stepSchema = z.object({
-    op: z.string(),
-    urn: z.string(),
-    oldState: resourceSchema.optional(),
-    newState: resourceSchema.optional(),
-});
-const previewSchema = z.object({
-    steps: z.array(stepSchema).optional(),
-    diagnostics: z
-        .array(z.object({ severity: z.string().optional(), message: z.string().default("") }))
-        .default([]),
-    changeSummary: z.object({}).optional(),
-});
 
 type StepKind = "rule" | "retiredRule" | "policy";
 
@@ -54,9 +32,9 @@ export interface PreviewStep {
     readonly provider: string;
     readonly isUnchanged: boolean;
     /** The resource as it is deployed. Absent if it is new. */
-    readonly old: Pick<z.output<typeof resourceSchema>, "id" | "outputs"> | undefined;
+    readonly old: { readonly id: string | undefined; readonly outputs: Properties } | undefined;
     /** The planned inputs, with Pulumi's placeholders for unknown values and secrets. Absent for a deletion. */
-    readonly inputs: Readonly<Record<string, unknown>> | undefined;
+    readonly inputs: Properties | undefined;
 }
 
 /**
@@ -65,24 +43,23 @@ export interface PreviewStep {
  * @throws PortcullisError `InvalidInput` if the text is no preview, or one that failed
  */
 export function parsePreview(text: string, subject: string, provider?: string): readonly PreviewStep[] {
-    const json = parseJson(text, subject, { hideKeys: true, remedy: PREVIEW_REMEDY });
-    const preview = previewSchema.safeParse(json).data;
-    const error = preview?.diagnostics.find(({ severity }) => severity === "error");
+    const preview = parsePlanText(text);
+    const error = preview?.messages.find(({ severity }) => severity === "error");
     if (error !== undefined) {
-        const problem = `${subject} is a preview that failed, so it lacks steps: ${toShortLine(error.message)}`;
+        const problem = `${subject} is a preview that failed, so it lacks steps: ${toShortLine(error.text)}`;
         throw invalidFlagError("--preview", problem, "Run `pulumi preview`, and correct what it reports.");
     }
-    if (preview?.steps === undefined || preview.changeSummary === undefined)
+    if (preview?.summary === undefined)
         throw invalidFlagError("--preview", `${subject} is not a complete preview.`, PREVIEW_REMEDY);
     return selectProvider(preview.steps.flatMap(toPreviewStep), provider);
 }
 
-function toPreviewStep({ op, urn, oldState, newState }: z.output<typeof stepSchema>): readonly PreviewStep[] {
-    const { type = "", provider = "" } = newState ?? oldState ?? {};
-    const kind = TYPES_BY_KIND.find(([, types]) => types.includes(type))?.[0];
+function toPreviewStep({ op, urn, oldState, newState }: Step): readonly PreviewStep[] {
+    const { type, provider } = newState ?? oldState ?? {};
+    const kind = TYPES_BY_KIND.find(([, types]) => types.includes(toText(type)))?.[0];
     if (kind === undefined || READING_OPERATION.test(op)) return [];
     // A provider reference is `<URN>::<id>`. Pulumi calls its default providers "default" or "default_<version>".
-    const providerName = parseResourceName(provider.replace(/::[^:]*$/, "")).replace(
+    const providerName = parseResourceName(toText(provider).replace(/::[^:]*$/, "")).replace(
         /^default_.*/,
         "default",
     );
@@ -92,8 +69,11 @@ function toPreviewStep({ op, urn, oldState, newState }: z.output<typeof stepSche
             name: parseResourceName(urn),
             provider: providerName,
             isUnchanged: op === "same",
-            old: oldState,
-            inputs: op.startsWith("delete") ? undefined : newState?.inputs,
+            old: oldState && {
+                id: toText(oldState.id) || undefined,
+                outputs: toProperties(oldState.outputs),
+            },
+            inputs: op.startsWith("delete") ? undefined : newState && toProperties(newState.inputs),
         },
     ];
 }

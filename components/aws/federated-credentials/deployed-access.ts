@@ -7,7 +7,7 @@ import {
     formatCondition,
     listClauses,
     type Clause,
-} from "../../../provider/shared/iam/statements";
+} from "../../../provider/shared/iam/clauses";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { TrustedProvider, TrustingRole } from "./access";
 

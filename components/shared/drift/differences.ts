@@ -1,16 +1,10 @@
 /** Compares some of a stack's objects for a component's table, with the readers of the review (docs/adr/0115). */
 import { isDeepStrictEqual } from "node:util";
-import { UNKNOWN } from "../../../provider/engine/resource";
+import { hideValues } from "../../../provider/review/plan-stacks";
 import type { Comparison } from "../../../provider/shared/access/settings";
 import { compareStacks, type Sides } from "../../../provider/shared/grants/compare";
 import type { Reader } from "../../../provider/shared/grants/grant";
-import {
-    NOT_KNOWN_YET,
-    SECRET,
-    Stack,
-    toProperties,
-    type Resource,
-} from "../../../provider/shared/grants/stack";
+import { SECRET, Stack, type Resource } from "../../../provider/shared/grants/stack";
 import { mapValues } from "../../../provider/shared/group-by";
 import { parseUrn } from "../../../provider/engine/engine-names";
 
@@ -18,11 +12,6 @@ export interface StoredObject {
     readonly urn: string;
     readonly outputs: Readonly<Record<string, unknown>>;
     readonly secretNames?: readonly string[] | undefined;
-}
-
-function markUnknown(value: unknown): unknown {
-    if (typeof value !== "object" || value === null) return value === UNKNOWN ? NOT_KNOWN_YET : value;
-    return Array.isArray(value) ? value.map(markUnknown) : mapValues(toProperties(value), markUnknown);
 }
 
 /** @param properties the outputs that the reader takes for inputs */
@@ -37,7 +26,7 @@ export function compareObjects(
                 const { types, name } = parseUrn(urn);
                 const other = others.find((each) => each.urn === urn);
                 const hide = (value: unknown, key: string): unknown =>
-                    secretNames.includes(key) ? SECRET : markUnknown(value);
+                    secretNames.includes(key) ? SECRET : hideValues(value);
                 const own = Object.fromEntries(properties.map((key) => [key, outputs[key]]));
                 const changed = properties.filter(
                     (key) => !isDeepStrictEqual(outputs[key], other?.outputs[key]),

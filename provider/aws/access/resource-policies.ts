@@ -8,6 +8,7 @@ import {
     type Resource,
     type Stack,
 } from "../../shared/grants/stack";
+import { namesPrincipals } from "../../shared/iam/statements";
 import { ADMISSIONS, RIGHTS, TRUST } from "./statements";
 
 /** The inputs by which a resource that is only a policy names what it applies to. */
@@ -71,7 +72,7 @@ export const readResourcePolicy: Reader = (resource, stack) => {
     const holder = findHolder(resource, stack);
     return properties.flatMap((property) =>
         listDocuments(property, resource.inputs[property]).map((value): Grant => {
-            const hasPrincipal = findHidden(value) ?? /Principal\\?"\s*:/.test(JSON.stringify(value));
+            const hasPrincipal = findHidden(value) ?? namesPrincipals(value);
             const kind = property.startsWith("assumeRole") ? TRUST : hasPrincipal ? ADMISSIONS : RIGHTS;
             return { holder, kind, value, from: resource, property };
         }),

@@ -1,13 +1,13 @@
 /** Compares and words the statements of AWS policies: what an identity may do, and whom a role or a resource admits. */
 import { compareRoles } from "../../shared/access/entry-rights";
-import { isStatement, readProviso, type Right, type Statement } from "../../shared/access/rights";
-import { formatClause, type Clause } from "../../shared/access/statements/conditions";
-import { formatRight, formatStatement } from "../../shared/access/statements/text";
+import { isStatement, type Right } from "../../shared/access/rights";
+import type { Clause } from "../../shared/access/statements/conditions";
+import { formatRight } from "../../shared/access/statements/text";
 import type { Grant, Kind } from "../../shared/grants/grant";
 import { createStatementKind } from "../../shared/grants/kinds";
-import { toList, toProperties, toText, type Properties } from "../../shared/grants/stack";
 import { AWS_POLICY } from "../../shared/iam/arn";
 import { describeArn, describeBoundary, readDocument, selectRights } from "../../shared/iam/documents";
+import { describeParts, formatAdmission, readAdmissions, splitClauses } from "../../shared/iam/statements";
 import { joinNames } from "../../shared/text/join-names";
 import { admitsStrangers } from "../open-subjects";
 
@@ -47,61 +47,6 @@ export const BOUNDARY: Kind = {
     },
 };
 
-/** The key of the condition that stands for a statement's principals, so that they are compared as conditions are. */
-const CALLER = "the caller";
-
-function toCondition({ Principal, NotPrincipal, Condition, ...rest }: Properties): Properties {
-    const [named, excluded] = [listPrincipals(Principal), listPrincipals(NotPrincipal)];
-    const all = {
-        ...(named.length > 0 && !named.includes("*") && { is: { [CALLER]: named } }),
-        ...(excluded.length > 0 && { isNot: { [CALLER]: excluded } }),
-        ...toProperties(Condition),
-    };
-    return { ...rest, ...(Object.keys(all).length > 0 && { Condition: all }) };
-}
-
-function listPrincipals(principal: unknown): readonly string[] {
-    const all = typeof principal === "string" ? [principal] : Object.values(toProperties(principal));
-    return all.flatMap(toList).map((each) =>
-        toText(each)
-            .replace(/^(?:arn:[\w-]+:iam::)?(\d{12})(?::root)?$/, "account $1")
-            .replace(/^arn:[\w-]+:iam::\d+:oidc-provider\//, ""),
-    );
-}
-
-function splitClauses(statement: Statement) {
-    const { clauses } = readProviso(statement);
-    const find = (wanted: string) =>
-        clauses.find(({ operator, key }) => key === CALLER && operator === wanted);
-    return {
-        callers: find("is")?.values,
-        excluded: find("isNot")?.values,
-        conditions: clauses.filter(({ key }) => key !== CALLER),
-    };
-}
-
-/** Returns whom a statement is about, its conditions, and the statement without either. */
-function describeParts(statement: Statement) {
-    const { callers = ["anybody"], excluded, conditions } = splitClauses(statement);
-    const { Condition: _condition, ...parts } = statement.proviso?.parts ?? {};
-    const shorten = (clause: Clause): Clause => ({
-        ...clause,
-        key: callers.reduce((key, issuer) => key.replace(`${issuer}:`, ""), clause.key),
-    });
-    return {
-        who: joinNames(callers) + (excluded ? ` but ${joinNames(excluded)}` : ""),
-        proviso:
-            conditions.length === 0 ? "" : ` if ${conditions.map(shorten).map(formatClause).join(" and ")}`,
-        rest: { ...statement, proviso: { digest: "", parts } },
-    };
-}
-
-function formatAdmission(right: Right): string {
-    if (!isStatement(right)) return right.name;
-    const { who, proviso, rest } = describeParts(right);
-    return `${formatStatement(rest)} for ${who}${proviso}`;
-}
-
 function formatTrust(right: Right, isDenial: boolean): string {
     if (!isStatement(right)) return right.name;
     const { who, proviso } = describeParts(right);
@@ -138,7 +83,7 @@ function listCallers(right: Right): readonly string[] {
 }
 
 const ADMISSION = {
-    read: (value: unknown) => readDocument(value, toCondition),
+    read: readAdmissions,
     listTerms: listCallers,
     isOpen,
 };

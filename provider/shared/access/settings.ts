@@ -23,8 +23,6 @@ export interface Effect {
     readonly may?: string;
     /** Whether those items derive from several arguments, so that their rows name none. Default: false. */
     readonly isDerived?: boolean;
-    /** Whether the deployed list also has the items of other arguments, so that it shows no loss. Default: false. */
-    readonly isPart?: boolean;
     /** A number rises, or a list grows, `so` this follows. */
     readonly so?: string;
     /** A text that limits goes or changes, or a list of limits shrinks, so this follows. */
@@ -100,7 +98,7 @@ function listGains(
 }
 
 function listLosses(who: string, effect: Effect, last: SettingValue, next: SettingValue): AccessEntry[] {
-    if (effect.isPart === true || !Array.isArray(last.value) || !Array.isArray(next.value)) return [];
+    if (!Array.isArray(last.value) || !Array.isArray(next.value)) return [];
     const reversed = listGains(who, effect, next, last);
     if (reversed.length === 0) return [];
     const [shown, other, verb] = effect.lifted === undefined ? [last, next, "drops"] : [next, last, "adds"];

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { isAboutEverything, isStatement, normalizeRights, type Right } from "../access/rights";
 import { digestValue } from "../canonical-json";
+import { toList, toProperties, toText } from "../grants/stack";
 import { tryParseJson } from "../json";
 
 /** A right, or a limit if `isDenial`. */
@@ -44,6 +45,13 @@ export function readDocument(policy: unknown, convert = (parts: Parts) => parts)
                 isDenial: Effect === "Deny",
             };
         });
+}
+
+/** Lists the values of a `Principal`, whatever their kinds. */
+export function listPrincipals(principal: unknown): readonly string[] {
+    return typeof principal === "string"
+        ? [principal]
+        : Object.values(toProperties(principal)).flatMap(toList).map(toText);
 }
 
 /** A policy in another form is only known by its digest. */

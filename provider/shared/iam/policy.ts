@@ -1,13 +1,5 @@
 /** Normalises AWS policy documents. AWS may reorder lists, and unwrap those with one item. */
 import { canonicalJson } from "../canonical-json";
-import { tryParseJson } from "../json";
-
-/** @param document an object or JSON text. An empty text means no policy. */
-export function parseStatements(document: unknown): unknown {
-    const policy: unknown = typeof document === "string" ? tryParseJson(document) : document;
-    const hasStatements = typeof policy === "object" && policy !== null && "Statement" in policy;
-    return normalizeLists(hasStatements ? policy.Statement : []);
-}
 
 /** Turns every value into a sorted list without duplicates, and drops the statements' labels. */
 export function normalizeLists(value: unknown): unknown[] {

@@ -1,85 +1,107 @@
-/** Compares the statements of IAM policies, however they are spelt. Nothing here evaluates a policy. */
-import { z } from "zod";
-import { parseStatements } from "./policy";
-import { matchesAny } from "../access/patterns";
-import { canonicalJson } from "../canonical-json";
+/** Compares and words IAM statements that may name principals. Nothing here evaluates a policy. */
+import { isStatement, readProviso, type Right, type Statement } from "../access/rights";
+import { formatClause, includesClauses, type Clause } from "../access/statements/conditions";
+import { subtractIncluded } from "../access/statements/difference";
+import { formatRight, formatStatement } from "../access/statements/text";
+import { toProperties, type Properties } from "../grants/stack";
+import { joinNames } from "../text/join-names";
+import { listPrincipals, readDocument, selectRights, type Permission } from "./documents";
 
-export interface PolicyCondition {
-    readonly operator: string;
-    /** In lower case. */
-    readonly key: string;
-    readonly values: readonly string[];
+/** The key of the condition that stands for a statement's principals, so that they are compared as conditions are. */
+const CALLER = "the caller";
+
+export function readAdmissions(policy: unknown): readonly Permission[] | undefined {
+    return readDocument(policy, toCondition);
 }
 
-/** What a statement says about one principal, action and resource. Each is empty if the statement has none. */
-export interface Clause extends Readonly<Record<"effect" | "principal" | "action" | "resource", string>> {
-    readonly conditions: readonly PolicyCondition[];
+function toCondition({ Principal, NotPrincipal, Condition, ...rest }: Properties): Properties {
+    const [named, excluded] = [namePrincipals(Principal), namePrincipals(NotPrincipal)];
+    const all = {
+        ...(named.length > 0 && !named.includes("*") && { is: { [CALLER]: named } }),
+        ...(excluded.length > 0 && { isNot: { [CALLER]: excluded } }),
+        ...toProperties(Condition),
+    };
+    return { ...rest, ...(Object.keys(all).length > 0 && { Condition: all }) };
 }
 
-const texts = z.array(z.string());
-const principals = z
-    .array(z.union([z.string(), z.record(z.string(), texts)]))
-    .transform((all) =>
-        all.flatMap((each) => (typeof each === "string" ? each : Object.values(each).flat())),
+function namePrincipals(principal: unknown): readonly string[] {
+    return listPrincipals(principal).map((each) =>
+        each
+            .replace(/^(?:arn:[\w-]+:iam::)?(\d{12})(?::root)?$/, "account $1")
+            .replace(/^arn:[\w-]+:iam::\d+:oidc-provider\//, ""),
     );
-const statementSchema = z
-    .object({
-        Principal: principals,
-        NotPrincipal: principals,
-        Condition: z.array(z.record(z.string(), z.array(z.record(z.string(), texts)))),
-    })
-    .partial()
-    .catchall(texts);
+}
 
-/** @param policy JSON text or an object. One that is no policy has no clauses. */
-export function listClauses(policy: unknown): readonly Clause[] {
-    return (z.array(statementSchema).safeParse(parseStatements(policy)).data ?? []).flatMap((statement) => {
-        const list = (name: string): readonly string[] => {
-            const excluded = statement[`Not${name}`];
-            return statement[name] ?? [excluded ? `all but ${excluded.join(" ")}` : ""];
-        };
-        const conditions = Object.entries(statement.Condition?.[0] ?? {}).flatMap(([operator, [keys = {}]]) =>
-            Object.entries(keys).map(([key, values]) => ({ operator, key: key.toLowerCase(), values })),
-        );
-        const effect = String(statement.Effect);
-        return list("Principal").flatMap((principal) =>
-            list("Action").flatMap((action) =>
-                list("Resource").map((resource) => ({ effect, principal, action, resource, conditions })),
-            ),
-        );
+export function splitClauses(statement: Statement) {
+    const { clauses } = readProviso(statement);
+    const find = (wanted: string) =>
+        clauses.find(({ operator, key }) => key === CALLER && operator === wanted);
+    return {
+        callers: find("is")?.values,
+        excluded: find("isNot")?.values,
+        conditions: clauses.filter(({ key }) => key !== CALLER),
+    };
+}
+
+/** Returns whom a statement is about, its conditions, and the statement without either. */
+export function describeParts(statement: Statement) {
+    const { callers = ["anybody"], excluded, conditions } = splitClauses(statement);
+    const { Condition: _condition, ...parts } = statement.proviso?.parts ?? {};
+    const shorten = (clause: Clause): Clause => ({
+        ...clause,
+        key: callers.reduce((key, issuer) => key.replace(`${issuer}:`, ""), clause.key),
+    });
+    return {
+        who: joinNames(callers) + (excluded ? ` but ${joinNames(excluded)}` : ""),
+        proviso:
+            conditions.length === 0 ? "" : ` if ${conditions.map(shorten).map(formatClause).join(" and ")}`,
+        rest: { ...statement, proviso: { digest: "", parts } },
+    };
+}
+
+export function formatAdmission(right: Right): string {
+    if (!isStatement(right)) return right.name;
+    const { who, proviso, rest } = describeParts(right);
+    return `${formatStatement(rest)} for ${who}${proviso}`;
+}
+
+export function namesPrincipals(policy: unknown): boolean {
+    return /Principal\\?"\s*:/.test(JSON.stringify(policy));
+}
+
+/**
+ * Names what the first policy says and the second does not, by the comparison of the review.
+ * @param mayCover whether a statement of the second policy can stand for an `Allow` of the first
+ */
+export function listStatementsBeyond(
+    first: unknown,
+    second: unknown,
+    mayCover: (own: Right, other: Right) => boolean = () => true,
+): string[] {
+    const [own, others = []] = [first, second].map((policy) => (policy ? readAdmissions(policy) : []));
+    if (own === undefined) return ["statements that could not be read"];
+    const format = namesPrincipals([first, second]) ? formatAdmission : formatRight;
+    return [false, true].flatMap((isDenial) => {
+        const rest = selectRights(others, isDenial);
+        return selectRights(own, isDenial)
+            .flatMap((right) =>
+                subtractIncluded(
+                    [right],
+                    rest.filter((other) => isDenial || mayCover(right, other)),
+                ),
+            )
+            .map((part) => `the statement ${isDenial ? "Deny" : "Allow"} ${format(part)}`);
     });
 }
 
-/** Names what the first policy says and the second does not. A wider pattern includes an action or a resource. */
+/** Names what a policy would lose to the one that replaces it. A statement that loses its conditions is lost. */
 export function listLostStatements(before: unknown, after: unknown): string[] {
-    if (!z.array(statementSchema).safeParse(parseStatements(before)).success)
-        return ["statements that could not be read"];
-    const identify = ({ effect, principal, conditions }: Clause): string =>
-        canonicalJson([
-            effect,
-            principal.replace(/^arn:[\w-]+:iam::(\d+):root$/, "$1"),
-            conditions.map(canonicalJson).sort(),
-        ]);
-    const includes = (outer: string, inner: string): boolean =>
-        outer === inner || (!inner.startsWith("all but ") && matchesAny([outer], inner));
-    const kept = listClauses(after).map((clause) => ({ ...clause, id: identify(clause) }));
-    const lost = listClauses(before).filter((clause) => {
-        const [id, action] = [identify(clause), clause.action.toLowerCase()];
-        return !kept.some(
-            (each) =>
-                each.id === id &&
-                includes(each.action.toLowerCase(), action) &&
-                includes(each.resource, clause.resource),
+    return listStatementsBeyond(before, after, (own, other) => {
+        if (!isStatement(own) || !isStatement(other)) return true;
+        const [last, next] = [splitClauses(own), splitClauses(other)];
+        return (
+            Boolean(last.callers) === Boolean(next.callers) &&
+            includesClauses(last.conditions, next.conditions)
         );
     });
-    return [...new Set(lost.map(formatClause))];
-}
-
-export function formatClause({ effect, principal, action, resource, conditions }: Clause): string {
-    const provisos = conditions.map(formatCondition).sort().join(" and ");
-    return `the statement ${effect} ${action}${resource && ` on ${resource}`}${principal && ` for ${principal}`}${provisos && ` if ${provisos}`}`;
-}
-
-export function formatCondition({ operator, key, values }: PolicyCondition): string {
-    return `${operator} ${key} ${values.join(" or ")}`;
 }

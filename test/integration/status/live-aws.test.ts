@@ -328,7 +328,12 @@ describe("the live status of components on AWS", function () {
 
         const findings = await check();
         assertFinding(findings, "oidc drift", "attention", /inline policy more/, /managed policy \S+staff/);
-        assertFinding(findings, "saml drift", "attention", /policy\/staff has gained Action=\*/);
+        assertFinding(
+            findings,
+            "saml drift",
+            "attention",
+            /policy\/staff has gained the statement Allow \* on/,
+        );
         assertFinding(findings, "saml drift", "attention", /staff can last 43200 seconds instead of 3600/);
         assertFinding(
             findings,
@@ -341,7 +346,7 @@ describe("the live status of components on AWS", function () {
             findings,
             "oidc drift",
             "attention",
-            /of reader has gained \S+:sub=mallory, and lost \S+:sub=bob\./,
+            /of reader has gained .* sub StringLike mallory\b.*, and lost .* sub StringLike bob\b/,
         );
         assertFinding(findings, "saml drift", "attention", /The metadata of .* was changed/);
         assertFinding(
@@ -356,12 +361,7 @@ describe("the live status of components on AWS", function () {
             "attention",
             new RegExp(`gained tcp 2223-2225 from ${GroupId}\\.`),
         );
-        assertFinding(
-            findings,
-            "keys drift",
-            "attention",
-            /secret.* has gained .*AWS=arn:aws:iam::210987654321:root/,
-        );
+        assertFinding(findings, "keys drift", "attention", /secret.* has gained .* for account 210987654321/);
         assertFinding(
             findings,
             "certificates drift",

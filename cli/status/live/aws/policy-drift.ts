@@ -1,6 +1,5 @@
-/** Compares two AWS policy documents. AWS may reorder lists, and unwrap those with one item, so neither counts. */
-import { parseStatements } from "../../../../provider/shared/iam/policy";
-import { canonicalJson } from "../../../../provider/shared/canonical-json";
+/** Words how a live AWS policy differs from the deployed one. */
+import { listStatementsBeyond } from "../../../../provider/shared/iam/statements";
 import { changed, describeSetChange, type Observations } from "../drift";
 
 /**
@@ -13,19 +12,9 @@ export function comparePolicies(
     live: string,
     undo?: string,
 ): Observations {
-    const [before, after] = [parseStatements(deployed), parseStatements(live)];
-    if (canonicalJson(before) === canonicalJson(after)) return [];
-    return [
-        changed(
-            `${subject} ${describeSetChange(listValues(before), listValues(after)) ?? "was changed"}.`,
-            undo,
-        ),
-    ];
-}
-
-/** Lists the values with the keys that they are under, such as `Action=sts:TagSession`. */
-function listValues(value: unknown, key = ""): readonly string[] {
-    if (Array.isArray(value)) return value.flatMap((item) => listValues(item, key));
-    if (typeof value !== "object" || value === null) return [`${key}=${String(value)}`];
-    return Object.entries(value).flatMap(([name, part]) => listValues(part, name));
+    if (deployed === live) return [];
+    const [lost, gained] = [listStatementsBeyond(deployed, live), listStatementsBeyond(live, deployed)];
+    return lost.length + gained.length === 0
+        ? []
+        : [changed(`${subject} ${describeSetChange(lost, gained) ?? "was changed"}.`, undo)];
 }

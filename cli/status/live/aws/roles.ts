@@ -4,7 +4,7 @@ import { foreignAnswerError, type AwsApi } from "../../../../provider/aws/api/ca
 import { hasEncrypted, type ExportedResource } from "../../../../provider/engine/state/exported-state";
 import { POLICY_DOCUMENT } from "../../../../provider/shared/access/record";
 import { readRecordedAccess } from "../../../../provider/shared/access/stored/record";
-import { listClauses } from "../../../../provider/shared/iam/statements";
+import { listClauses } from "../../../../provider/shared/iam/clauses";
 import { filterByType, parseAll, parseOutputs } from "../deployed";
 import { added, changed, formatCommand, type Observation, type Observations } from "../drift";
 import type { Account } from "./api";

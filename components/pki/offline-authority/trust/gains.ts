@@ -1,7 +1,7 @@
 /** Pairs the arguments of OfflineAuthority that can make clients accept more with their deployed values. */
 import { LOOPBACK } from "../../../../provider/pki/offline/ip-ranges";
 import { formatSerialNumber, isSignedBy } from "../../../../provider/pki/x509/revocation-list";
-import { listClauses } from "../../../../provider/shared/iam/statements";
+import { listClauses } from "../../../../provider/shared/iam/clauses";
 import type { ListSettings } from "../../../shared/access/gains";
 import { readAuthorities, readDomains, readList, readPatterns } from "../../../shared/access/setting-values";
 import type { OfflineAuthorityArgs } from "../args";
@@ -10,7 +10,7 @@ import type { DeployedTrust } from "./deployed-trust";
 import { isOfSameAuthority } from "./lists";
 
 const WIDER = { so: "the next intermediate may issue for more" };
-const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust", isPart: true };
+const ROOTS = { read: readAuthorities, may: "issue certificates that clients trust" };
 const ROOT_KEY = { read: readList(), may: "use the root's key" };
 const REVOKED = { read: readList(), may: "be accepted again" };
 const RANGES = { read: (ranges: unknown = LOOPBACK) => readList()(ranges), ...WIDER };
@@ -23,6 +23,7 @@ export function compareTrust(
     deployed: DeployedTrust,
 ): ListSettings {
     const { permittedDnsDomains, permittedIpRanges } = intermediate;
+    const { root = "" } = declared.certificates;
     const pems = joinRoots(deployed.roots);
     // The first deployment takes several runs, of which one brings the first root.
     const roots = pems === "" ? undefined : { value: pems };
@@ -40,8 +41,9 @@ export function compareTrust(
             (json) => listClauses(json)[0]?.conditions[0]?.values,
         );
         return [
-            ["signed.root", roots, declared.certificates.root ?? "", ROOTS],
-            ["trustedRoots", roots, declared.otherRoots, ROOTS],
+            // A root may move from one argument to the other. It is only lost if it is in neither.
+            ["signed.root", roots, pems + root, ROOTS],
+            ["trustedRoots", roots && { value: pems + root }, declared.otherRoots + root, ROOTS],
             [
                 "intermediate.permittedDnsDomains",
                 // The signed certificate stays as it is, so only the argument shows what the next one gets.

@@ -186,7 +186,7 @@ describe("VaultBackup", () => {
             "would delete: the statement Allow s3:GetObject",
             editPolicy("[", '[{"Effect":"Allow","Action":"s3:GetObject"},'),
         ],
-        ["s3:tlsversion 1.3", editPolicy('"1.2"', '"1.3"')],
+        ["s3:TlsVersion NumericLessThan 1.3", editPolicy('"1.2"', '"1.3"')],
         ["example-backup does not have a VaultBackup's policy", editPolicy(KEY_ARN, "alias/backup")],
         ["would replace its trust policy", { getRole: { name: "drill", description: "" } }],
     ])("refuses to import what others have made: %s", async (reason, found) => {

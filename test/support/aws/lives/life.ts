@@ -176,7 +176,7 @@ export function describeLife<Facts>(life: Life<Facts>): void {
                 await stack.refresh();
                 const { findings } = await runStatus();
                 const key = [...findings.keys()].find((each) => each.endsWith(" drift")) ?? "";
-                assertFinding(findings, key, "attention", /trust policy of \S+ has gained .*AWS=\*/);
+                assertFinding(findings, key, "attention", /trust policy of \S+ has gained .* for anybody/);
             });
 
             it("gives a role that no gate has its policies back after a refresh", async () => {

@@ -71,17 +71,17 @@ const MORE: readonly HandChange[] = [
     },
     {
         by: `aws iam put-role-policy --role-name ci --policy-name read --policy-document '${toPolicy("s3:*")}'`,
-        faults: [/policy read of the role ci has gained Action=s3:\*/],
+        faults: [/policy read of the role ci has gained the statement Allow s3:\*/],
         row: /- role ci.*s3:\*/,
     },
     {
         by: `aws iam update-assume-role-policy --role-name ci --policy-document '${toTrust("alice", "bob", "mallory")}'`,
-        faults: [/trust policy of ci has gained \S+sub=mallory/],
+        faults: [/trust policy of ci has gained .*sub String\w+ mallory/],
         row: /- mallory/,
     },
     {
         by: `aws iam create-policy-version --policy-arn ${OWN} --set-as-default --policy-document '${toPolicy("sqs:*")}'`,
-        faults: [/policy\/own has gained Action=sqs:\*/],
+        faults: [/policy\/own has gained the statement Allow sqs:\*/],
     },
     {
         by: "aws iam delete-role-permissions-boundary --role-name ci",
@@ -116,7 +116,7 @@ const MORE: readonly HandChange[] = [
 const LESS: readonly HandChange[] = [
     {
         by: `aws iam update-assume-role-policy --role-name ci --policy-document '${toTrust("alice")}'`,
-        faults: [/trust policy of ci has .*lost \S+sub=bob/],
+        faults: [/trust policy of ci has .*lost .*sub String\w+ bob/],
         row: /\+ bob/,
     },
     {

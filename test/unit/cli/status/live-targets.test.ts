@@ -23,7 +23,7 @@ const exportResource = (type: string, outputs: Record<string, unknown>) => ({
 
 describe("AWS sign-in", () => {
     const ACCOUNT = "123456789012";
-    const trust = (Principal: string) => JSON.stringify({ Statement: [{ Principal }] });
+    const trust = (Principal: string) => JSON.stringify({ Statement: [{ Effect: "Allow", Principal }] });
     const describeRole = (principal: string) =>
         toXmlReply(
             "GetRole",
@@ -58,7 +58,7 @@ describe("AWS sign-in", () => {
 
     test.each<[string, string, AwsReply]>([
         ["ok", "as deployed", describeRole("sso")],
-        ["attention", "gained Principal=*", describeRole("*")],
+        ["attention", "for anybody", describeRole("*")],
         ["attention", "was deleted", toXmlError(404, "NoSuchEntity")],
         ["unknown", "AWS refused iam:GetRole", toXmlError(403, "AccessDenied")],
         ["unknown", "(HTTP 404)", { status: 404, body: "<html>A proxy's page</html>" }],

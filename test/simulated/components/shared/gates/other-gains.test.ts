@@ -75,6 +75,12 @@ test.each<[string, Changes, Changes, string]>([
         "routes from all namespaces, except routes from namespaces with a=b",
     ],
     ["TrustBundle", () => ({ roots: files.otherRoot + files.root }), {}, "Other root"],
+    [
+        "OfflineAuthority",
+        () => ({ trustedRoots: [offline.otherRoot] }),
+        {},
+        "issue certificates that clients trust",
+    ],
     ["TrustBundle", {}, { namespaces: ["shop"] }, "drops *, except shop"],
 ])("%s shows a loss, and no gain, where a list shrinks (%#)", async (kind, before, after, loss) => {
     const { tables, gains } = await compare(kind, before, after);

@@ -12,8 +12,8 @@ test.each<[string, unknown, unknown, string[]]>([
     ["a wider pattern", read, { ...read, Action: "s3:*", Resource: "*" }, []],
     [
         "an account for its root",
-        { ...read, Principal: { AWS: "arn:aws:iam::1:root" } },
-        { ...read, Principal: { AWS: "1" } },
+        { ...read, Principal: { AWS: "arn:aws:iam::123456789012:root" } },
+        { ...read, Principal: { AWS: "123456789012" } },
         [],
     ],
     [
@@ -28,10 +28,16 @@ test.each<[string, unknown, unknown, string[]]>([
         "no condition",
         { ...read, ...secure },
         read,
-        ["the statement Allow s3:GetObject on a if Bool aws:securetransport true"],
+        ["the statement Allow s3:GetObject on a if aws:SecureTransport Bool true"],
+    ],
+    [
+        "anybody for one service",
+        { ...read, Principal: { Service: "s" } },
+        { ...read, Principal: "*" },
+        ["the statement Allow s3:GetObject on a for s"],
     ],
     ["no denial", { ...read, Effect: "Deny" }, read, ["the statement Deny s3:GetObject on a"]],
-    ["a wider exception", except("s3:Get"), except("s3:*"), ["the statement Deny all but s3:Get on *"]],
+    ["a wider exception", except("s3:Get"), except("s3:*"), ["the statement Deny s3:* but not s3:Get on *"]],
 ])("a policy with %s", (_case, before, after, lost) => {
     expect(listLostStatements(JSON.stringify({ Statement: before }), { Statement: after })).toEqual(lost);
 });
