@@ -229,12 +229,15 @@ function toSeconds(duration: unknown = "PT1H"): unknown {
     return findHidden(duration) ?? read("H") * 3600 + read("M") * 60 + read("S");
 }
 
-export const readIdentity: Reader = (resource, stack) => {
-    const { type } = resource;
-    return type.startsWith("aws:")
-        ? READERS.get(type.slice(4, type.lastIndexOf(":")))?.(resource, stack)
-        : undefined;
-};
+/** Other readers ask too, so each resource is read once. */
+const getReader = memoizeWeak((stack: Stack) =>
+    memoizeWeak((resource: Resource) =>
+        READERS.get(resource.type.slice(4, resource.type.lastIndexOf(":")))?.(resource, stack),
+    ),
+);
+
+export const readIdentity: Reader = (resource, stack) =>
+    /^aws:(iam|ssoadmin|identitystore)\//.test(resource.type) ? getReader(stack)(resource) : undefined;
 
 /**
  * Gives each policy that nobody in either stack has to the policy itself, because roles elsewhere may have it. Nobody can
