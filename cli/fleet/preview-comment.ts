@@ -181,7 +181,7 @@ function formatVerdict(found: Verdict, review: PlanReview | undefined, outcome?:
         found.confirmedRemoval === true ? CONFIRMED_REMOVAL : "",
         gates === null || gates === 0 ? "" : `${gates} ${gates === 1 ? "gate is" : "gates are"} removed`,
         formatCounts({ losses: found.losses ?? 0, gains: found.gains ?? 0 }),
-        verdict === "passed" && !found.complete ? "Some access is not known yet" : "",
+        verdict === "passed" && !found.complete ? "Some access was not read" : "",
     ]
         .filter((part) => part !== "")
         .join(". ");

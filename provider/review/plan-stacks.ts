@@ -19,6 +19,7 @@ import {
 import { mapValues } from "../shared/group-by";
 import { memoize } from "../shared/memo";
 import type { Step } from "./plan-text";
+import { findEmptied } from "./shared-objects";
 
 export interface Change extends Partial<Sides<Resource | undefined>> {
     readonly op: string;
@@ -28,6 +29,8 @@ export interface Change extends Partial<Sides<Resource | undefined>> {
 export interface PlannedStacks extends Sides<Stack> {
     /** The resources that the plan creates, changes or deletes, and those that it only forgets. */
     readonly changes: readonly Change[];
+    /** The resources that lose their object to a deleted one, and so are not in `after`. */
+    readonly emptied: ReadonlyMap<Resource, Resource>;
 }
 
 /** These are parts of another step, or change nothing. */
@@ -44,9 +47,15 @@ export function toStacks(steps: readonly Step[]): PlannedStacks {
         else if (!SECONDARY.test(step.op)) last.set(step.urn, step);
     }
     const all = [...last.values()].flatMap((step) => toChange(step) ?? []);
+    const kept = all.flatMap(({ after }) => after ?? []);
+    const emptied = findEmptied(
+        all.flatMap(({ op, resource }) => (op === "delete" ? resource : [])),
+        kept,
+    );
     return {
+        emptied,
         before: new Stack(all.flatMap(({ before }) => before ?? [])),
-        after: new Stack(all.flatMap(({ after }) => after ?? [])),
+        after: new Stack(kept.filter((resource) => !emptied.has(resource))),
         changes: all.filter(({ op }) => op !== "same"),
     };
 }

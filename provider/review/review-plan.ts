@@ -17,6 +17,7 @@ import { sortMessages, toViolation } from "./messages";
 import { findComponent, listRemovedGates, parseOwnType, readOutscaleChange } from "./own-resources";
 import { compareOutputs, toStacks, type PlannedStacks } from "./plan-stacks";
 import type { Plan } from "./plan-text";
+import { describeEmptied } from "./shared-objects";
 import { describeUnread } from "./unread";
 
 export type PlanReview = ReturnType<typeof reviewPlan>;
@@ -64,7 +65,12 @@ export function reviewPlan(plan: Plan) {
         ...(hasFailed ? ["the preview stopped early, so its plan lacks steps"] : []),
         ...found.flatMap(({ sign, how, grant }) => (sign === "?" ? `${grant.holder.label}: ${how}` : [])),
         ...outside
-            .filter(({ resource }) => resource.isCustom === true && parseOwnType(resource.type) === undefined)
+            .filter(
+                ({ resource }) =>
+                    resource.isCustom === true &&
+                    !stacks.emptied.has(resource) &&
+                    parseOwnType(resource.type) === undefined,
+            )
             .flatMap((change) => describeUnread(change, read.has(change.resource.urn)) ?? []),
     ];
     const isSilent = messages.errors.length + messages.refusals.length + violations.length === 0;
@@ -72,6 +78,13 @@ export function reviewPlan(plan: Plan) {
     return {
         ...messages,
         hasFailed,
+        warnings: [
+            ...[...stacks.emptied].map((pair) => ({
+                text: sanitizeLine(describeEmptied(pair)),
+                kind: undefined,
+            })),
+            ...messages.warnings,
+        ],
         errors: hasFailed && isSilent ? [NO_REASON] : messages.errors,
         violations,
         tables: new Array<Table>().concat(messages.tables, toTables(rows)),

@@ -1,5 +1,15 @@
-/** Reads the policy documents of any AWS resource by their form, and the permissions of Lambda's functions. */
-import { toHolder, toNamedHolder, type Grant, type Holder, type Reader } from "../../shared/grants/grant";
+/** Reads the policy documents of any AWS resource by their form, Lambda's permissions, and S3's blocks of public access. */
+import {
+    compareBothWays,
+    grantInputs,
+    reverseSign,
+    toHolder,
+    toNamedHolder,
+    type Grant,
+    type Holder,
+    type Kind,
+    type Reader,
+} from "../../shared/grants/grant";
 import {
     findHidden,
     toProperties,
@@ -67,6 +77,7 @@ export function listDocumentInputs({ type, inputs }: Resource): readonly string[
 
 export const readResourcePolicy: Reader = (resource, stack) => {
     if (resource.type === "aws:lambda/permission:Permission") return readPermission(resource, stack);
+    if (/^aws:s3\/\w+PublicAccessBlock:/.test(resource.type)) return readBlock(resource, stack);
     const properties = listDocumentInputs(resource);
     if (properties.length === 0) return undefined;
     const holder = findHolder(resource, stack);
@@ -109,4 +120,35 @@ function readPermission(permission: Resource, stack: Stack): readonly Grant[] {
             property: "principal",
         },
     ];
+}
+
+const BLOCKS = ["blockPublicAcls", "blockPublicPolicy", "ignorePublicAcls", "restrictPublicBuckets"];
+
+/** Its values are the names of the settings that are on. Those of a new bucket take nothing from anybody. */
+const PUBLIC_BLOCK: Kind = {
+    compare: (before, after) =>
+        compareBothWays(before, after, (own, others, sign) =>
+            own.flatMap((grant) => {
+                const { resource } = grant.holder;
+                const isNew = sign === "+" && resource !== undefined && resource.id === undefined;
+                if (isNew || others.some(({ value }) => value === grant.value)) return [];
+                const how = `${sign === "+" ? "" : "no longer "}limited by ${toText(grant.value)}`;
+                return { sign: reverseSign(sign), how, grant, isLimit: true };
+            }),
+        ),
+};
+
+function readBlock(block: Resource, stack: Stack): readonly Grant[] {
+    const [named] = stack.resolve(block, "bucket", /^aws:s3\/bucket(V2)?:/);
+    const holder = named?.resource
+        ? findHolder(named.resource, stack)
+        : toNamedHolder("AWS", "bucket", block, named ?? { value: "*", resource: undefined });
+    return BLOCKS.flatMap((name) => {
+        const value = block.inputs[name];
+        return grantInputs(holder, block)(
+            PUBLIC_BLOCK,
+            name,
+            findHidden(value) ?? (value === true ? name : ""),
+        );
+    });
 }

@@ -48,7 +48,7 @@ test("a plan has its tables, what was not read, its counts and its steps", () =>
 
 Project \`shop\`
 
-### Preview of \`prod\`: passed, with warnings. 1 gains access. Some access is not known yet
+### Preview of \`prod\`: passed, with warnings. 1 gains access. Some access was not read
 
 > [!WARNING]
 > \`an old thing\`
@@ -283,7 +283,7 @@ test.each<Message>([
         changesAccess: null,
         gains: null,
     });
-    expect(formatPreviewComment(preview)).toMatch(/^### .*\. Some access is not known yet$/m);
+    expect(formatPreviewComment(preview)).toMatch(/^### .*\. Some access was not read$/m);
 });
 
 test.each([

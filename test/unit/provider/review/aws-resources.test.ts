@@ -148,3 +148,71 @@ test.each<[Declared, boolean]>([
 ])("a way in for strangers is flagged (%#)", (resource, isOpen) => {
     expect(review([], [resource]).openToStrangers).toBe(isOpen);
 });
+
+const block = (blockPublicPolicy: boolean, name = "block") =>
+    declare("aws:s3/bucketPublicAccessBlock", name, {
+        bucket: "logs",
+        blockPublicAcls: true,
+        blockPublicPolicy,
+    });
+
+test.each<[string, Declared[], Declared[], string[]]>([
+    ["comes with its bucket", [], [bucket, block(true)], []],
+    ["goes with its bucket", [bucket, block(true)], [], []],
+    [
+        "is loosened",
+        [bucket, block(true)],
+        [bucket, block(false)],
+        ["+ bucket logs: no longer limited by blockPublicPolicy"],
+    ],
+    ["comes later", [bucket], [bucket, block(false)], ["- bucket logs: limited by blockPublicAcls"]],
+    [
+        "is renamed",
+        [bucket, block(false)],
+        [bucket, block(false, "new")],
+        ["+ bucket logs: no longer limited by blockPublicAcls"],
+    ],
+])("a block of public access that %s", (_case, before, after, lines) => {
+    expect(listLines(before, after)).toEqual(lines);
+});
+
+const attachment = (name: string, role = "api") =>
+    declare("aws:iam/rolePolicyAttachment", name, {
+        role,
+        policyArn: "arn:aws:iam::aws:policy/ReadOnlyAccess",
+    });
+const inline = (resource: string, name?: string) =>
+    declare("aws:iam/rolePolicy", resource, { role: "api", name, policy: toDocument({ Action: "s3:*" }) });
+const LOSS = "- role api: ReadOnlyAccess";
+
+test.each<[string, Declared[], Declared[], string[], string | undefined]>([
+    ["a renamed attachment", [attachment("a")], [attachment("b")], [LOSS], "aliases"],
+    [
+        "one of two equal attachments",
+        [attachment("a"), attachment("b")],
+        [attachment("b")],
+        [LOSS],
+        "retainOnDelete",
+    ],
+    [
+        "an attachment that moves",
+        [attachment("a")],
+        [attachment("b", "web")],
+        [LOSS, "+ role web: ReadOnlyAccess"],
+        undefined,
+    ],
+    [
+        "a renamed inline policy",
+        [inline("a", "s3")],
+        [inline("b", "s3")],
+        ["- role api: s3:* on * (policy s3)"],
+        "aliases",
+    ],
+    ["an inline policy with a new name", [inline("a", "s3")], [inline("b", "files")], [], undefined],
+    ["an inline policy without a name", [inline("a")], [inline("b")], [], undefined],
+])("Pulumi deletes last: %s", (_case, before, after, lines, remedy) => {
+    expect(listLines(before, after)).toEqual(lines);
+    expect(review(before, after).warnings.map(({ text }) => /`(\w+)`/.exec(text)?.[1])).toEqual(
+        remedy ? [remedy] : [],
+    );
+});
