@@ -1,10 +1,8 @@
 /** Reviews a gate's whole change once its rights are known, and prints its tables and warnings (docs/adr/0043). */
 import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
-import type { Access } from "../../../provider/shared/access/gate";
 import type { AccessResult } from "../../../provider/shared/access/result";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
 import type { History } from "../../../provider/shared/access/stored/record";
-import { rememberTypos } from "../../../provider/shared/access/subjects/mistakes";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { joinNames } from "../../../provider/shared/text/join-names";
 import { nameComponent } from "../../../provider/shared/text/naming";
@@ -78,7 +76,7 @@ export async function reviewChange(
         wasConfirmed: isConfirmed,
         ...(change.isUpdate === true && { outcome: unheld ?? outcome }),
     };
-    const { changes, refusal, results: judged } = reviewAccess(request);
+    const { refusal, results: judged } = reviewAccess(request);
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
     const reportAll = (results: readonly AccessResult[], unknown: readonly string[]): void => {
@@ -114,10 +112,9 @@ export async function reviewChange(
         (item) => change.secretItems?.includes(item) !== true && !quotesSecret(item, unwrapped),
     );
     const history = toRecord && canonicalJson({ protect, settings: toRecord } satisfies History);
-    const remember = (access: Access): Access => ({ ...access, gates: rememberTypos(access.gates, changes) });
     const content = {
-        access: remember(description.access),
-        secretAccess: description.secretAccess && remember(description.secretAccess),
+        access: description.access,
+        secretAccess: description.secretAccess,
         secretRevision,
         history: change.hasUnknownItem === true ? undefined : history,
     };

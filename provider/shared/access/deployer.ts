@@ -4,6 +4,7 @@ import { listReduced, type GateChange } from "./compare";
 import { isHidden, listValues, type Entry, type Gate } from "./gate";
 import { listLostRights } from "./entry-rights";
 import { matchesAny } from "./patterns";
+import { readSubject } from "./subjects/issuers";
 
 /** Tells which of a gate's identities deploys. */
 export interface Deployer {
@@ -55,9 +56,18 @@ export function findAffectedDeployers(
         const [way] = ways;
         if (way === undefined || !affected.has(identity)) return [];
         const isLockedOut = ways.every((entry) => change.lost.includes(entry));
+        // Nothing shows by which of its subjects Pulumi has signed in, and the new one has never worked.
+        const isReplaced = [change.lost, change.gained].every((entries) =>
+            entries.some((entry) => identify(entry) === identity && readSubject(entry) !== undefined),
+        );
         const name = isHidden(way) ? "[secret]" : getName(way);
         if (isUnknown)
-            return { name, reason: "Pulumi may be using this access", fix: undefined, isLockedOut };
+            return {
+                name,
+                reason: "Pulumi may be using this access",
+                fix: undefined,
+                isLockedOut: isLockedOut || isReplaced,
+            };
         const isCurrent = identity === current;
         const admitsSession = (entry: Entry): boolean =>
             identify(entry) === identity && admitsSessionName(entry, deployer.sessionName);
@@ -74,13 +84,14 @@ export function findAffectedDeployers(
         }
         if (!isCurrent && isLockedOut && isHandedOver(way, change, deployer, last)) return [];
         const update = identity === last?.identity ? "the last update" : "a recent update";
+        const use = isCurrent
+            ? `Pulumi itself uses this access, as ${source} shows`
+            : `${update} used this access`;
         return {
             name,
-            reason: isCurrent
-                ? `Pulumi itself uses this access, as ${source} shows`
-                : `${update} used this access`,
+            reason: isReplaced && !isLockedOut ? `${use}, perhaps by the way in that is replaced` : use,
             fix: change.after.some((entry) => getName(entry) === getName(way)) ? undefined : fix,
-            isLockedOut,
+            isLockedOut: isLockedOut || isReplaced,
         };
     });
 }

@@ -50,8 +50,6 @@ export const entrySchema = z.object({
     notAfter: z.string().optional(),
     /** Whether the entry is for emergencies or a side task, such as a drill. Keeping only such entries is a lock-out. */
     isAuxiliary: z.boolean().optional(),
-    /** The words that its subject has replaced although that looked like a typo. Going back to one is a correction. */
-    replaces: z.array(z.string()).optional(),
     /** Whether the entry was derived from a secret, and so must not be stored in plain text. */
     isSecret: z.boolean().optional(),
 });

@@ -20,7 +20,7 @@ import { describeGateChange, formatItems, formatNames, formatUnprotectedWarning 
 import { computeLockoutToken, confirmsLosses, formatConfirmedRemovals, type Removal } from "./removals";
 import { toCaller, toRule } from "./entry-rights";
 import { isRange } from "../ranges";
-import { listCorrected, listMistakenSubjects } from "./subjects/mistakes";
+import { listMistakenSubjects } from "./subjects/mistakes";
 import { movesPipeline } from "./subjects/moves";
 import type { AccessResult, Warning } from "./result";
 import { CONFIRMED_LOCKOUT } from "./table";
@@ -166,22 +166,7 @@ interface GateDecision {
     readonly warnings: readonly Warning[];
 }
 
-/** Leaves out the subjects that the change corrects: nobody gets in with them today. */
-function excludeCorrected(change: GateChange, { deployer, lastDeployer }: ReviewRequest): GateChange {
-    const corrected = new Set(
-        listCorrected(change, (entry) => {
-            const identity = deployer?.identify(entry);
-            if (identity === undefined) return undefined;
-            if (identity === deployer?.current) return "now";
-            return [lastDeployer?.identity, lastDeployer?.former].includes(identity) ? "earlier" : undefined;
-        }),
-    );
-    const works = (entry: Entry): boolean => !corrected.has(entry);
-    return { ...change, before: change.before.filter(works), lost: change.lost.filter(works) };
-}
-
-function decideGate(whole: GateChange, request: ReviewRequest): GateDecision {
-    const change = excludeCorrected(whole, request);
+function decideGate(change: GateChange, request: ReviewRequest): GateDecision {
     const { gate, before, after } = change;
     const { deployer } = request;
     const entries: GateEntries = {

@@ -11,45 +11,44 @@ import { fitsForm } from "../patterns";
 interface Issuer {
     /** Matches its URL, without the scheme. */
     readonly url: RegExp;
-    /** Its default subjects, as `fitsForm` takes them. */
-    readonly forms: readonly string[];
-    /** A customised subject may have any fields from the first of these `claims` on, after one of the `starts`. */
-    readonly template?: { readonly claims: RegExp; readonly starts: readonly string[] };
+    /** Its subjects, as `fitsForm` takes them. */
+    readonly forms?: readonly string[];
+    /** The fields that a subject's template may list, in any order, with the forms of their values. */
+    readonly fields?: readonly (readonly [name: RegExp, values: readonly string[]])[];
     /** What fits a form, although the issuer never sends it. */
     readonly mistake?: RegExp;
     readonly example: string;
 }
 
-const REPOSITORIES = ["repo:<name>/<name>", "repo:<name>@<id>/<name>@<id>"];
-const CONTEXTS = [
-    "pull_request",
-    "environment:<text>",
-    ...["heads", "tags", "pull"].map((kind) => `ref:refs/${kind}/<path>`),
-];
+const ANY_VALUE = ["", "<text>"];
 const GITHUB: Issuer = {
     url: /^token\.actions\.(githubusercontent|[^/]+\.ghe)\.com(\/|$)|\/_services\/token$/,
-    forms: REPOSITORIES.flatMap((repository) => CONTEXTS.map((context) => `${repository}:${context}`)),
-    template: {
-        claims: /(^|:)((actor|enterprise|repository(_owner)?|check_run)(_id)?|(job_)?workflow(_ref|_sha)?|(base|head)_ref|event_name|ref_type|repository_visibility|repo_property_[^:]+|run_(id|number|attempt)|runner_environment|sha):/,
-        starts: [...REPOSITORIES, ...CONTEXTS],
-    },
+    fields: [
+        [/^repo$/, ["<name>/<name>", "<name>@<id>/<name>@<id>"]],
+        [/^pull_request$/, []],
+        [/^ref$/, ["refs/<path>"]],
+        [
+            /^((actor|enterprise|repository(_owner)?|check_run|environment(_node)?)(_id)?|(job_)?workflow(_ref|_sha)?|(base|head)_ref|event_name|issuer_scope|ref_(type|protected)|repository_visibility|repo_property_.+|run_(id|number|attempt)|runner_environment|sha)$/,
+            ANY_VALUE,
+        ],
+    ],
     mistake: /^repo:[^:]+\.git:|refs\/(heads|tags)\/refs\/|\$\{[^:]*\}/,
     example:
         '"repo:<owner>/<name>:" and then "ref:refs/heads/<branch>", "ref:refs/tags/<tag>", "environment:<name>" or "pull_request"',
 };
 
-const PROJECT = "project_path:<name>/<path>";
 const WORKSPACE_OR_STACK = ["workspace:<name>:run_phase", "stack:<text>:deployment:<text>:operation"];
 const ISSUERS: readonly Issuer[] = [
     GITHUB,
     {
         url: /^gitlab\.[^/]+$/,
         // People sign in at the same issuer, and have their ID as the subject.
-        forms: [`${PROJECT}:ref_type:branch:ref:<path>`, `${PROJECT}:ref_type:tag:ref:<path>`, "<id>"],
-        template: {
-            claims: /(^|:)(project_id|ref_protected|environment_protected|deployment_tier):/,
-            starts: [PROJECT],
-        },
+        forms: ["<id>"],
+        fields: [
+            [/^project_path$/, ["<name>/<path>"]],
+            [/^ref_type$/, ["branch", "tag"]],
+            [/^(ref|project_id|ref_protected|environment_protected|deployment_tier)$/, ANY_VALUE],
+        ],
         mistake: /:ref:refs\/(heads|tags)\//,
         example: '"project_path:<group>/<project>:ref_type:<branch or tag>:ref:<name>"',
     },
@@ -111,11 +110,29 @@ export function findExpectedForm(entry: Entry): string | undefined {
     const subject = readCondition(entry.conditions.subject);
     const issuer = ISSUERS.find(({ url }) => url.test(readIssuer(entry)));
     if (subject === undefined || issuer === undefined) return undefined;
-    const { forms, template, mistake, example } = issuer;
-    const end = template?.claims.exec(subject)?.index;
-    const possible = end === undefined ? forms : ["", ...forms, ...(template?.starts ?? [])];
-    const fits = possible.some((form) => fitsForm(subject.slice(0, end), form));
+    const { forms = [], fields, mistake, example } = issuer;
+    // A policy variable may stand for any text.
+    const pattern = subject.replaceAll(/\$\{.*?\}/g, "*");
+    const fits =
+        forms.some((form) => fitsForm(pattern, form)) || (fields && fitsFields(pattern.split(":"), fields));
     return fits && mistake?.test(subject) !== true ? undefined : example;
+}
+
+/** Returns whether some template gives a subject with these parts. A `*` may stand for further fields. */
+function fitsFields(parts: readonly string[], fields: NonNullable<Issuer["fields"]>): boolean {
+    // The positions at which a field may begin.
+    const starts = new Set([0]);
+    for (const start of starts) {
+        const [name, value] = parts.slice(start);
+        if (name === undefined) return true;
+        const values = fields.find(([names]) => names.test(name))?.[1];
+        const fitsValue =
+            value !== undefined && values?.some((form) => fitsForm(value.replace(/\*.*/, "*"), form));
+        if (values?.length === 0 || /[*?]/.test(name)) starts.add(start + 1);
+        if (fitsValue === true || /[*?]/.test(name)) starts.add(start + 2);
+        if (fitsValue === true && value.includes("*")) starts.add(start + 3);
+    }
+    return false;
 }
 
 /** Returns a claim whose condition no token with the entry's subject meets. */
@@ -131,7 +148,7 @@ export function findContradictedClaim(entry: Entry): string | undefined {
     if (misnamed !== undefined) return misnamed;
     const fields = [...subject.matchAll(/([^:]+):([^:]+)/g)].map(([, claim = "", value]) => [claim, value]);
     if (issuer === GITHUB) {
-        const hasNoEnvironment = /^repo:[^:]+:(pull_request|ref:[^:]+)$/.test(subject);
+        const hasNoEnvironment = /^repo:[^:]+:pull_request$/.test(subject);
         // Only an exclusion has the pattern "*", which a missing claim meets too.
         const requiresEnvironment =
             conditions.environment && !listValues(conditions.environment).includes("*");

@@ -9,7 +9,7 @@ import { identifyCaller } from "../rows";
 import { isPipeline, JOB_CLAIMS, readSubject, SUBJECT_ATTRIBUTES } from "./issuers";
 
 /** What a role loses and gains with the same provider, clients and conditions on the session. */
-export interface Replacement {
+interface Replacement {
     readonly lost: readonly Entry[];
     readonly gained: readonly Entry[];
 }
@@ -22,7 +22,7 @@ function identifyWithout({ conditions }: Entry, attributes: readonly string[]): 
     );
 }
 
-export function listReplacements({ lost, gained }: GateChange): readonly Replacement[] {
+function listReplacements({ lost, gained }: GateChange): readonly Replacement[] {
     const group = (entries: readonly Entry[]) =>
         groupBy(
             entries.filter((entry) => readSubject(entry) !== undefined),

@@ -109,7 +109,7 @@ export const DECIDED: Readonly<Record<string, string>> = {
     "^FederatedCredentials\\.oidc\\.(issuer|clientIds)\\b.*(provider.(url|clientIdLists)|assumeRolePolicy|access\\.access)":
         "They decide whose tokens are accepted, so another value is refused as a lock-out.",
     "^FederatedCredentials\\.roles\\.\\*\\.subjects\\b.*(west.assumeRolePolicy|access\\.access)":
-        "They decide who gets in, but a subject that differs by one letter is refused as a typo.",
+        "They decide who gets in, so another subject is a move, and no relabelling.",
     "^FederatedCredentials\\..*(Policies\\.\\*|permissionsBoundary): update example-access attempt$":
         "An attempt cannot wait for a policy that is an output, and so counts it as another.",
     "^FederatedCredentials\\.guard\\.breakGlass\\b.*guard\\.content":

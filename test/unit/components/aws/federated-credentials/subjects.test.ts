@@ -7,7 +7,7 @@ import { readCondition } from "../../../../../provider/shared/access/gate";
 import { formatTable } from "../../../../../provider/shared/access/result";
 import { reviewAccess, type ReviewRequest } from "../../../../../provider/shared/access/review";
 import { deploy } from "../../../../../sdk/testing";
-import { ADMIN, declare, findToken, tryChange, useGates, withWorkloads } from "../../shared/gates/programs";
+import { ADMIN, declare, findToken, tryChange, useGates } from "../../shared/gates/programs";
 
 useGates();
 
@@ -95,7 +95,6 @@ describe("a pipeline's subject", () => {
     });
 
     test.each<Role>([
-        on("main", "repo:example@12/shpo@34"),
         on("refs/heads/main"),
         on("${branch}"),
         { subjects: [MAIN], claims: { actor_id: ["alice"] } },
@@ -130,17 +129,14 @@ describe("a first deployment", () => {
     test.each([
         ...list(
             HUB,
-            `repo:shop:* | ${SHOP} | ${SHOP}: | example/shop:* | ${SHOP}:ref:main | ${SHOP}:refs/heads/main | ${SHOP}/*
-            | repo:example/*:ref:main | ${SHOP}:pull_request:* | ${SHOP}:pull-request | ${SHOP}:environment:a:b
+            `repo:shop:* | ${SHOP}: | example/shop:* | ${SHOP}:ref:main | ${SHOP}:refs/heads/main | ${SHOP}/*
+            | repo:example/*:ref:main | ${SHOP}:pull-request | ${SHOP}:environment:a:b
             | repo:example@12/shop:* | ${SHOP}.git:* | ${SHOP}:enviroment:a:job_workflow_ref:* | ${MAIN} x`,
         ),
         ...[`${HUB}/example`, "token.actions.example.ghe.com", "git.example.org/_services/token"].map(
-            (host) => [host, SHOP],
+            (host) => [host, `${SHOP}:ref:main`],
         ),
-        ...list(
-            "gitlab.com",
-            `${LAB} | ${LAB}:ref:main | ${LAB}:ref_type:branch:ref:refs/heads/main | ${MAIN}`,
-        ),
+        ...list("gitlab.com", `${LAB}:branch:main | ${LAB}:ref_type:branch:ref:refs/heads/main | ${MAIN}`),
         ...list(
             "app.terraform.io",
             `${WORKSPACE} | ${WORKSPACE}:run_phase:destroy | organization:example:workspace:shop:*`,
@@ -155,11 +151,13 @@ describe("a first deployment", () => {
             `${SHOP}:* | repo:example/* | ${SHOP}* | repo:example@12/* | repo:example@*/shop@*:* | ${SHOP}:pull_request
             | ${SHOP}:ref:refs/tags/v?.* | ${SHOP}:environment:Production | ${SHOP}:environment:a%3Ab | ${on("maint")}
             | ${on("release-*")} | ${SHOP}:environment:staging2 | ${SHOP}:environment:west | repository_owner_id:12:*
-            | ${SHOP}:environment:prod:job_workflow_ref:example/ci/* | ${SHOP}:workflow:deploy`,
+            | ${SHOP}:environment:prod:job_workflow_ref:example/ci/* | ${SHOP}:workflow:deploy
+            | ${SHOP} | ${SHOP}:environment:live:ref:refs/heads/main | ref:refs/heads/main:${SHOP} | ${SHOP}:pull_request:*
+            | ${SHOP}:environment:PROD | ${SHOP}:environment:DEV | ${on("Main")} | ${on("mail")} | ${SHOP}:environment:drop`,
         ),
         ...list(
             "gitlab.com",
-            `${LAB}:* | ${LAB}:ref_type:tag:ref:v* | project_id:34:ref_type:branch:ref:main | 12`,
+            `${LAB} | ${LAB}:ref:main | ${LAB}:* | ${LAB}:ref_type:tag:ref:v* | project_id:34:ref_type:branch:ref:main | 12`,
         ),
         ...list(
             "app.terraform.io",
@@ -173,33 +171,52 @@ describe("a first deployment", () => {
 
     test.each<[Role, string]>([
         [on("mian"), "main"],
-        [on("Main"), "main"],
         [on("relase/*"), "release"],
         [`${SHOP}:environment:prodution`, "production"],
-        [`${SHOP}:environment:prdo`, "prod"],
-        [{ subjects: [`${SHOP}:*`], claims: { ref: ["refs/heads/mastre"] } }, "master"],
+        [`${SHOP}:environment:pord`, "prod"],
+        [{ subjects: [`${SHOP}:*`], claims: { ref: ["refs/heads/matser"] } }, "master"],
     ])("takes %j for a typo of %s", (role, meant) => {
         expect(review(undefined, role)).toContain(`looks like a typo for "${meant}"`);
     });
 });
 
-test.each<[string, Role, Role, boolean]>([
-    ["two swapped letters", MAIN, on("main", "repo:example/shpo"), true],
-    ["another case", MAIN, on("main", "repo:Example/shop"), true],
-    ["a digit of an ID", on("main", NUMBERED), on("main", "repo:example@12/shop@43"), true],
-    ["a typo in a move", MASTER, on("main", "repo:exmple/shop"), true],
-    ["another separator", on("team/a"), on("team-a"), true],
-    ["a sibling", on("app-a"), [on("app-a"), on("app-b")], false],
-    ["a sibling in a move", MASTER, [MAIN, on("main", `${SHOP}s`)], false],
-])("%s: %j to %j is a typo: %s", (_title, before, after, isTypo) => {
-    expect(review(before, after)).toMatch(isTypo ? /looks like a typo/ : PASSES);
+test.each([
+    [on("main", "repo:example/worker"), on("main", "repo:example/workers")],
+    [on("app-a"), on("app-b")],
+    [`${SHOP}:environment:PROD`, `${SHOP}:environment:prod`],
+])("%s moves to %s with a row, unless its role is protected", (before, after) => {
+    expect(review(before, after)).toMatch(/^Who gets in.* ~ role ci: /);
+    expect(review(before, after, { protect: ["ci"] })).toMatch(/^This change would lock out/);
+});
+
+describe.each<Partial<ReviewRequest>>([
+    { deployer: { ...DEPLOYER, current: "ci" } },
+    { lastDeployer: { identity: "ci", added: [] } },
+])("a role with two subjects that deploys (%j)", (more) => {
+    const [PULLS, LIVE] = [`${SHOP}:pull_request`, `${SHOP}:environment:live`];
+
+    test("keeps each until its successor is deployed", () => {
+        const refusal = review([MAIN, PULLS], [LIVE, PULLS], more);
+        expect(refusal).toMatch(/^This change would lock out ci\..* the way in that is replaced/);
+        expect(
+            review([MAIN, PULLS], [LIVE, PULLS], { ...more, allowLockout: findToken({ text: refusal }) }),
+        ).toMatch(PASSES);
+        expect(review([MAIN, PULLS], [MAIN, LIVE, PULLS], more)).toMatch(PASSES);
+        expect(review([MAIN, LIVE, PULLS], [LIVE, PULLS], more)).toMatch(PASSES);
+    });
+
+    test("may widen one, and another role may replace one", () => {
+        expect(review([MAIN, PULLS], [on("*"), PULLS], more)).toMatch(PASSES);
+        expect(review([MAIN, PULLS], [LIVE, PULLS])).toMatch(PASSES);
+    });
 });
 
 test.each<[string, Omit<TrustingRole, "name">, string | undefined]>([
     [MAIN, { claims: { ref: ["refs/heads/next"] } }, "ref"],
     [MAIN, { excludedClaims: { ref: ["refs/heads/*"] } }, "ref"],
     [`${SHOP}:*`, { claims: { ref: ["main"] } }, "ref"],
-    [MAIN, { claims: { environment: ["production"] } }, "environment"],
+    [`${SHOP}:pull_request`, { claims: { environment: ["production"] } }, "environment"],
+    [MAIN, { claims: { environment: ["production"] } }, undefined],
     [`${SHOP}:environment:a`, { claims: { environment: ["b"] } }, "environment"],
     [MAIN, { claims: { repository: ["example/blog"] } }, "repository"],
     [`${NUMBERED}:*`, { claims: { repository_id: ["12"] } }, "repository_id"],
@@ -214,30 +231,22 @@ test.each<[string, Omit<TrustingRole, "name">, string | undefined]>([
     );
 });
 
-describe.each<[Role]>([[SHOP], [on("mian")], [{ subjects: [MAIN], claims: { ref: ["refs/heads/next"] } }]])(
-    "the mistake %j",
-    (role) => {
-        test("is confirmed by the refusal's value, and is not mentioned once it is deployed", () => {
-            const allowLockout = findToken({ text: review(undefined, role) });
-            expect(review(undefined, role, { allowLockout })).toMatch(
-                /^Who gets in.*A lock-out is confirmed/,
-            );
-            expect(review(undefined, on("mastr"), { allowLockout })).toContain("no token has");
-            expect(review(role, role)).toBe("");
-        });
+describe.each<[Role]>([
+    [`${SHOP}:ref:main`],
+    [on("mian")],
+    [{ subjects: [MAIN], claims: { ref: ["refs/heads/next"] } }],
+])("the mistake %j", (role) => {
+    test("is confirmed by the refusal's value, and is not mentioned once it is deployed", () => {
+        const allowLockout = findToken({ text: review(undefined, role) });
+        expect(review(undefined, role, { allowLockout })).toMatch(/^Who gets in.*A lock-out is confirmed/);
+        expect(review(undefined, on("matser"), { allowLockout })).toContain("no token has");
+        expect(review(role, role)).toBe("");
+    });
 
-        test("is corrected for the only role, although that is protected and the deployer is unknown", () => {
-            const more = { protect: ["ci"], deployer: { ...DEPLOYER, isUnknown: true } };
-            expect(review(role, MAIN, more)).toMatch(PASSES);
-        });
-    },
-);
-
-test.each<Partial<ReviewRequest>>([
-    { deployer: { ...DEPLOYER, current: "ci" } },
-    { lastDeployer: { identity: "ci", added: [] } },
-])("a template's subject works if Pulumi has signed in with it: %j", (more) => {
-    expect(review(SHOP, MAIN, more)).toMatch(/^This change would lock out/);
+    test("is corrected in one step, unless its role is protected", () => {
+        expect(review(role, on("live"))).toMatch(PASSES);
+        expect(review(role, on("live"), { protect: ["ci"] })).toMatch(/^This change would lock out/);
+    });
 });
 
 describe("the component", () => {
@@ -285,22 +294,11 @@ describe("the component", () => {
         );
     });
 
-    test("remembers what a confirmed typo has replaced, so that going back passes", async () => {
-        const [stack, typo] = [await deploy(federate(MAIN)), on("main", "repo:example/shpo")];
-        const allowLockout = findToken(await tryChange(stack, federate(typo)));
-        await stack.update(federate(typo, { allowLockout }));
-        await stack.update(federate(typo));
-        expect(await tryChange(stack, federate(typo))).toEqual({ verdict: "passed", text: "" });
-        expect((await tryChange(stack, federate(MAIN, { protect: ["ci"] }))).verdict).toBe("passed");
-    });
-
-    test("does not print a secret subject, as the typo or as what it replaces", async () => {
-        const [hush, typo] = [on("main", "repo:example/hush"), on("main", "repo:example/huhs")];
-        const stack = await deploy(federate(pulumi.secret(hush)));
-        for (const subject of [typo, pulumi.secret(typo)])
-            expect((await tryChange(stack, federate(subject))).text).toMatch(
-                /^(?!.*hush).*no token has.*\[secret\]/s,
-            );
+    test("does not print a secret subject that is misspelt", async () => {
+        const stack = await deploy(federate(MAIN));
+        expect(
+            (await tryChange(stack, federate(pulumi.secret(on("mian", "repo:example/hush"))))).text,
+        ).toMatch(/^(?!.*hush).*no token has.*\[secret\]/s);
     });
 
     test("refuses a role whose exclusions rule out every token, until it is deployed", async () => {
@@ -310,10 +308,4 @@ describe("the component", () => {
         const stack = await deploy(close({ allowLockout: findToken({ text }) }));
         expect((await tryChange(stack, close())).verdict).toBe("passed");
     });
-});
-
-test("VaultAccess refuses a typo in a service account", async () => {
-    const program = (serviceAccount: string) => declare("VaultAccess", withWorkloads({ serviceAccount }));
-    const stack = await deploy(program("checkout"));
-    expect((await tryChange(stack, program("chekout"))).text).toMatch(/"chekout" looks like a typo/);
 });
