@@ -683,6 +683,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                 plain: true,
             },
         },
+        roleNamePrefix: { plain: true, kind: "text" },
         protect: { kind: "list", each: { kind: "text" } },
         guard: {
             plain: true,

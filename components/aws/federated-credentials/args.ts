@@ -145,6 +145,11 @@ export interface FederatedCredentialsArgs extends LockoutArgs {
      */
     roles: Record<string, FederatedRoleArgs>;
     /**
+     * Put before each key of `roles` to make its name in IAM, so that several stacks of one program can share an account:
+     * "staging-". `protect` and the outputs still go by the keys, and `formerNames` are whole names. Default: none.
+     */
+    roleNamePrefix?: string;
+    /**
      * Role names and OpenID Connect subjects that no change may lock out. A role keeps access if someone who can assume
      * it today still can. The role that deploys is always protected, and so is each SAML role that stays in the
      * program. Default: no others.

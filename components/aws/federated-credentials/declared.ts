@@ -49,21 +49,19 @@ export function readDeclared(
                   documents: { "saml.metadata": metadata, "saml.formerMetadata": formerMetadata },
               }
             : { samlName: sharedName };
-    const roles = listRoles(args.roles).map(
-        ({ name, label, path, adopt, description, maxSessionDuration }) => ({
-            name,
-            path,
-            adopt,
-            description,
-            maxSessionDuration,
-            clientIds: oidc?.clientIds,
-            ...readKnownConditions(planned.roles[label]),
-            ...readKnownSaml(planned.saml),
-            // An exclusion that is not known may exclude anybody.
-            ...(hasUnknown(planned.roles[label]?.excludedClaims) && { subjects: [] }),
-            isKnown: !hasUnknown([planned.oidc, planned.saml, planned.roles[label]]),
-        }),
-    );
+    const roles = listRoles(args).map(({ name, label, path, adopt, description, maxSessionDuration }) => ({
+        name,
+        path,
+        adopt,
+        description,
+        maxSessionDuration,
+        clientIds: oidc?.clientIds,
+        ...readKnownConditions(planned.roles[label]),
+        ...readKnownSaml(planned.saml),
+        // An exclusion that is not known may exclude anybody.
+        ...(hasUnknown(planned.roles[label]?.excludedClaims) && { subjects: [] }),
+        isKnown: !hasUnknown([planned.oidc, planned.saml, planned.roles[label]]),
+    }));
     return {
         provider: oidc ? { oidc } : saml,
         isProviderKnown: !hasUnknown([planned.oidc, metadata, formerMetadata]),

@@ -35,7 +35,7 @@ export async function findAdoptedRoles(
         ({ suffix, outputs }) =>
             stored.includes(suffix) || reads.has(`${name}:${suffix}`) || isUnmanaged(suffix, outputs, gate),
     );
-    const declared = listRoles(args.roles);
+    const declared = listRoles(args);
     const names = declared
         .filter((role) => role.adopt || adopted.some(({ suffix }) => suffix === role.name))
         .map((role) => role.name);

@@ -34,15 +34,14 @@ const IGNORED_WHILE_ADOPTING = [
 
 export function declareRole(
     context: FederationContext,
-    roleName: string,
-    args: RoleSettings,
+    args: RoleSettings & Record<"name" | "label", string>,
     common: Pick<FederationSettings, "saml" | "oidc" | "permissionsBoundary"> & {
         providerArn: pulumi.Output<string>;
     },
 ): { readonly role: Role; readonly policies: Children } {
     const { saml, oidc, providerArn } = common;
     const { gate } = context;
-    const { description, path } = args;
+    const { name: roleName, label, description, path } = args;
     const { signInRegions, encryptedAssertions } = saml ?? {};
     const trust = {
         role: selectConditions(args),
@@ -81,7 +80,7 @@ export function declareRole(
     const nameInput = isReadLate ? context.policyGate(role.name) : role.name;
     const getOptions: PolicyOwner["getOptions"] = (suffix, policy) =>
         args.adopt && kept ? context.getRemovalOptions(roleName, suffix, policy) : {};
-    const owner = { role, roleName, nameInput, getOptions, order: new GrantOrder(context) };
+    const owner = { role, roleName, label, nameInput, getOptions, order: new GrantOrder(context) };
     const attached = attachManagedPolicies(context, owner, args.managedPolicies);
     return { role, policies: [attached, ...createInlinePolicies(context, owner, args, attached)] };
 }

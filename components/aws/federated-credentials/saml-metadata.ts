@@ -43,14 +43,6 @@ export function findMetadataProblem(text: string): string | undefined {
     return cleanMetadata(text).length < MIN_LENGTH ? LENGTH_PROBLEM : undefined;
 }
 
-/** Returns the metadata's `validUntil` if that time has passed. Some providers set it only an hour or a day ahead. */
-export function findExpiredValidUntil(text: string, now: Date): string | undefined {
-    const metadata = parseMetadata(text);
-    if (typeof metadata === "string") return undefined;
-    const validUntil = metadata.document.documentElement?.getAttribute("validUntil") ?? "";
-    return Date.parse(validUntil) <= now.getTime() ? validUntil : undefined;
-}
-
 /** What decides whose assertions AWS accepts, and the document's dates in ISO 8601. */
 export interface MetadataSummary {
     readonly entityId: string;

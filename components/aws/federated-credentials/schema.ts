@@ -167,6 +167,7 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
             saml: createSamlSchema(name),
             oidc: oidcSchema,
             roles: mapOf(nameField, roleSchema),
+            roleNamePrefix: textField(/^[\w+=.@-]*$/, "Use letters, digits and _ + = . @ -"),
             guard: guardSchema,
             permissionsBoundary: policyArnField,
             tags: tagsField,
@@ -179,11 +180,16 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                 `Set exactly one of saml: { ${spellArgument("metadata")} } and oidc: { ${spellArgument("issuer")}, ${spellArgument("clientIds")} }.`,
             ),
             rule((args, refuse) => {
-                const names = listRoleNames(args.roles).map((role) => role.toLowerCase());
+                const names = listRoleNames(args).map((role) => role.toLowerCase());
                 if (new Set(names).size < names.length)
                     refuse(
                         "roles",
                         `Two roles have the same name, including ${spellArgument("formerNames")}; IAM ignores case. Rename one.`,
+                    );
+                if (args.roleNamePrefix && names.some(({ length }) => length > 64))
+                    refuse(
+                        "roleNamePrefix",
+                        "With it, a role's name has more than the 64 characters that IAM allows. Shorten it.",
                     );
                 const isOidc = isGiven(args, "oidc");
                 const reason = isOidc
@@ -216,8 +222,8 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                 }
             }),
             refuseIf(
-                ({ guard, roles }) =>
-                    guard?.breakGlass.every((arn) => isArnOfAny(arn, listRoleNames(roles))) === true,
+                (args) =>
+                    args.guard?.breakGlass.every((arn) => isArnOfAny(arn, listRoleNames(args))) === true,
                 "guard.breakGlass",
                 "If the identity provider fails, nobody could restore access. Add a role or user that does not depend on the identity provider.",
             ),
@@ -238,19 +244,26 @@ function findClaimProblem(
 }
 
 /** Lists the roles' current and former names. */
-function listRoleNames(roles: Readonly<Record<string, { formerNames: string[] }>>): string[] {
+function listRoleNames({
+    roles,
+    roleNamePrefix = "",
+}: {
+    readonly roles: Readonly<Record<string, { formerNames: string[] }>>;
+    readonly roleNamePrefix?: string | undefined;
+}): string[] {
     const formerNames = knownEntries(roles).flatMap(([, role]) =>
         listKnownTexts(ifKnown(role, "formerNames")),
     );
-    return [...Object.keys(roles), ...formerNames];
+    return [...Object.keys(roles).map((key) => roleNamePrefix + key), ...formerNames];
 }
 
 /** Lists the roles in IAM. A former name is a role of its own, with the arguments under `label`. */
-export function listRoles(
-    roles: FederationSettings["roles"],
-): (RoleSettings & Record<"name" | "label", string>)[] {
+export function listRoles({
+    roles,
+    roleNamePrefix = "",
+}: FederationSettings): (RoleSettings & Record<"name" | "label", string>)[] {
     return Object.entries(roles).flatMap(([label, role]) =>
-        [label, ...role.formerNames].map((name) => ({ ...role, label, name })),
+        [roleNamePrefix + label, ...role.formerNames].map((name) => ({ ...role, label, name })),
     );
 }
 

@@ -195,7 +195,7 @@ function selectRoles(
 ): SelectedRole[] {
     const deployed = new Map(filterRoles(children).map(({ suffix, outputs }) => [suffix, outputs]));
     const suffixes = new Set(children.map(({ suffix }) => suffix));
-    return listRoles(args.roles).flatMap((settings) => {
+    return listRoles(args).flatMap((settings) => {
         const { name, adopt, inlinePolicies } = settings;
         const stored = deployed.get(name);
         const isAdopted = adopt || (stored !== undefined && isUnmanaged(name, stored, gate));

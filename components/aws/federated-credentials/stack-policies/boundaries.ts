@@ -20,9 +20,7 @@ export function createBoundaryCheck(
     reader: PolicyReader,
     passed: AccessCheck["passed"],
 ): (role: string) => Promise<unknown> {
-    const byRole = Object.fromEntries(
-        listRoles(args.roles).map((role) => [role.name, selectPolicies(role, args)]),
-    );
+    const byRole = Object.fromEntries(listRoles(args).map((role) => [role.name, selectPolicies(role, args)]));
     return async (role) => {
         const { boundary } = byRole[role] ?? {};
         if (!canRunProviders() || pulumi.runtime.isDryRun() || !mayBeStackPolicy(boundary)) return;

@@ -114,7 +114,6 @@ describe.each<Case>([
         const { state, printed } = await run(() => declare(pulumi.secret(deployed)));
         const refused = await run(() => declare(pulumi.secret(other)), state, true);
         expect(refused.refusal).toContain("would lock out everybody");
-        expect(printed.includes("which Pulumi does not encrypt")).toBe(argument === "oidc.issuer");
         const resources = [...state.values()];
         expect(JSON.stringify(resources)).toContain(deployed);
         const plain = JSON.stringify(

@@ -94,6 +94,17 @@ const FederatedCredentials: Sweep = {
             role({ subjects: ["repo:example/infra:*"] }),
             "pull_request",
         ],
+        roleNamePrefix: [
+            {},
+            {
+                roleNamePrefix: "new-",
+                roles: {
+                    deploy: { ...ROLES.deploy, formerNames: ["deploy"] },
+                    plan: { ...ROLES.plan, formerNames: ["plan"] },
+                },
+            },
+            "new-deploy",
+        ],
         "roles.*.formerNames": [{}, role({ formerNames: ["old"] }), "old"],
         "roles.*.tags": [
             byTeam({ tags: { team: "shop" } }),

@@ -60,7 +60,7 @@ test("a secret client ID that it would lose is not printed", async () => {
     expect(text).not.toContain("hidden");
 });
 
-test("a SAML provider rotates its key in two steps, and an expired document warns only while it is new", async () => {
+test("a SAML provider rotates its key in two steps, and an expired document is no news", async () => {
     const createMetadata = async () => metadataOf([pairOf(await authority({}, await rsaKey(2048)))]);
     const [old, metadata] = [await createMetadata(), await createMetadata()];
     const withSaml = (saml: object) => alone({}, { oidc: undefined, saml });
@@ -73,7 +73,5 @@ test("a SAML provider rotates its key in two steps, and an expired document warn
     const expired = withSaml({
         metadata: metadata.replace("entityID=", 'validUntil="2020-01-01T00:00:00Z" $&'),
     });
-    expect((await tryChange(stack, expired)).text).toContain("was valid until");
-    await stack.update(expired);
-    expect(await tryChange(stack, expired)).toEqual(SILENT);
+    expect((await tryChange(stack, expired)).text).not.toContain("valid until");
 });

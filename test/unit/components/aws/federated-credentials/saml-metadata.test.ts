@@ -4,12 +4,11 @@ import {
     cleanMetadata,
     findFormerMetadataProblem,
     findMetadataProblem,
-    findExpiredValidUntil,
     withFormerKeys,
 } from "../../../../../components/aws/federated-credentials/saml-metadata";
 import { readMetadata } from "../../../../../emulators/aws/sts/saml/metadata";
 import { normalisePem } from "../../../../../provider/pki/x509/pem";
-import { makeHolders, NOW, type Holders, type Pair } from "../../../../support/shared/holders";
+import { makeHolders, type Holders, type Pair } from "../../../../support/shared/holders";
 import { keys, metadataOf } from "../../../../support/aws/sign-in/saml-metadata";
 
 let holders: Holders;
@@ -58,11 +57,9 @@ test.each<[string, () => string, RegExp]>([
     expect(findMetadataProblem(make())).toMatch(fault);
 });
 
-test("is accepted after its own end, of which it tells", () => {
+test("is accepted after its own end", () => {
     const past = metadataOf([a()], { attributes: ' validUntil="2020-01-01T00:00:00Z"' });
     expect(findMetadataProblem(past)).toBeUndefined();
-    expect(findExpiredValidUntil(past, NOW)).toBe("2020-01-01T00:00:00Z");
-    expect(findExpiredValidUntil(metadataOf([a()]), NOW)).toBeUndefined();
 });
 
 test("reaches IAM as it takes it, however it was saved", () => {
