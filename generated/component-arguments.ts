@@ -1551,17 +1551,18 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                 each: {
                                     kind: "object",
                                     of: {
-                                        namespace: {
-                                            required: true,
+                                        namespace: { plain: true, kind: "text" },
+                                        namespaces: {
                                             plain: true,
-                                            remedy: 'Give the service account\'s namespace as a plain string, for example "cert-manager".',
-                                            kind: "text",
+                                            kind: "list",
+                                            each: { kind: "text", plain: true },
                                         },
-                                        serviceAccount: {
-                                            required: true,
+                                        serviceAccount: { plain: true, kind: "text" },
+                                        subjects: { kind: "list", each: { kind: "text" } },
+                                        claims: {
                                             plain: true,
-                                            remedy: "Give the name of one service account as a plain string.",
-                                            kind: "text",
+                                            kind: "table",
+                                            each: { kind: "list", each: { kind: "text" } },
                                         },
                                         audience: { kind: "text" },
                                         policies: {
@@ -1572,6 +1573,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                         },
                                         boundCidrs: { kind: "list", each: { kind: "text" } },
                                         tokenTtl: { plain: true, kind: "text" },
+                                        tokenMaxTtl: { plain: true, kind: "text" },
                                     },
                                     plain: true,
                                 },
@@ -1953,17 +1955,18 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         each: {
                             kind: "object",
                             of: {
-                                namespace: {
-                                    required: true,
+                                namespace: { plain: true, kind: "text" },
+                                namespaces: {
                                     plain: true,
-                                    remedy: 'Give the service account\'s namespace as a plain string, for example "cert-manager".',
-                                    kind: "text",
+                                    kind: "list",
+                                    each: { kind: "text", plain: true },
                                 },
-                                serviceAccount: {
-                                    required: true,
+                                serviceAccount: { plain: true, kind: "text" },
+                                subjects: { kind: "list", each: { kind: "text" } },
+                                claims: {
                                     plain: true,
-                                    remedy: "Give the name of one service account as a plain string.",
-                                    kind: "text",
+                                    kind: "table",
+                                    each: { kind: "list", each: { kind: "text" } },
                                 },
                                 audience: { kind: "text" },
                                 policies: {
@@ -1974,6 +1977,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                 },
                                 boundCidrs: { kind: "list", each: { kind: "text" } },
                                 tokenTtl: { plain: true, kind: "text" },
+                                tokenMaxTtl: { plain: true, kind: "text" },
                             },
                             plain: true,
                         },

@@ -63,8 +63,8 @@ export function checkSubjects(
 ): readonly Finding[] {
     return components.flatMap((urn): Finding[] => {
         const { type, name = "" } = parseComponentUrn(urn) ?? {};
-        if (type !== "FederatedCredentials") return [];
-        const gate = owners.find(({ id }) => id === urn)?.gates[0];
+        if (type !== "FederatedCredentials" && type !== "VaultAccess") return [];
+        const gate = owners.find(({ id }) => id === urn)?.gates.at(-1);
         const open = findOpenSubjects(
             gate ?? { title: `AWS sign-in "${name}"`, entries: listChildren(urn).flatMap(listSubjects) },
         );

@@ -1,5 +1,5 @@
 /**
- * Finds the subjects of AWS roles that strangers can meet, at issuers that give tokens to anyone with an account.
+ * Finds the subjects of roles, at AWS or Vault, that strangers can meet, at issuers that give tokens to anyone with an account.
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/id_roles_providers_oidc_secure-by-default.html
  */
 import { restrictEntry } from "../shared/access/alternatives";
@@ -20,6 +20,8 @@ type Pins = readonly (readonly [claim: string, patterns: RegExp])[];
 
 /** A whole name or ID, which a path may follow. */
 const OWNER = /^[^*?/]+(\/|$)/;
+/** GitHub's and GitLab's claims for the owner that only Vault can test. */
+const OWNER_NAMES = ["repository_owner", "namespace_path", "project_path"];
 /** One subject, or a pattern whose first field is whole, as in `organization:example:*`. */
 const FIRST_FIELD: Pins[number] = ["sub", /^[^*?]+$|^\w+:[^*?:/]+[:/]/];
 
@@ -116,6 +118,7 @@ function listPins(issuer: string): Pins | undefined {
     return (
         pins && [
             ...pins,
+            ...OWNER_NAMES.map((claim) => [claim, OWNER] as const),
             ...listClaims(issuer, ["owner", "optionalOwner"]).map((claim) => [claim, OWNER] as const),
         ]
     );
@@ -162,7 +165,8 @@ function readClaim(
     attribute: string,
     value: string,
 ): readonly [claim: string, patterns: readonly string[]] {
-    if (value !== APPLIES) return [{ subject: "sub", clientId: "aud" }[attribute] ?? attribute, [value]];
+    if (value !== APPLIES)
+        return [{ subject: "sub", clientId: "aud", audience: "aud" }[attribute] ?? attribute, [value]];
     const [, operator = "", key = "", text = ""] = CONDITION_TEXT.exec(attribute) ?? [];
     const values = text.split(" or ");
     const isRequired = findPresence(issuer, key) === "always" || !holdsIfMissing({ operator, values });

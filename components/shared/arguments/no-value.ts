@@ -14,14 +14,14 @@ const LIMITS = [
     // Subjects
     "AccountMfa.rules rules.*.cns onlyClients trustedSession userName subjects sessionNames sourceIdentities workerTag",
     "AccountMfa.clients expiringKeys secureMode",
-    "mfa mfa.claim groupsClaim groups.*.name roles.*.audience roles.*.claims excludedClaims",
+    "mfa mfa.claim groupsClaim groups.*.name roles.*.audience roles.*.claims roles.*.namespace roles.*.serviceAccount excludedClaims",
     "workloads.certManager workloads.certManager.namespace certManager.serviceAccount",
     // Rights. A policy may deny.
     "permissionsBoundary managedPolicies inlinePolicies guard guard.targets",
     "command keyOptions extensions leafKeyType objectLock",
     // How long a credential, or its predecessor, gets in
     "authority.validity clients.*.validity expirationDate lifetime state SshCertificates.validity",
-    "tokenTtl secretIdTtl wrappingTtl VaultPki.leafLifetime SshKeyRotation.schedule SshKeyRotation.overlap maxAbsent",
+    "tokenTtl tokenMaxTtl secretIdTtl wrappingTtl VaultPki.leafLifetime SshKeyRotation.schedule SshKeyRotation.overlap maxAbsent",
     "generation secretIdGeneration keepPrevious revocation revocation.lists",
     // Your own keys and CAs
     "kmsKeyArn volumeKeyArn adoptKeyArn seal privateKeyFile privateKeyPem csrPem request tls ownCertificate",

@@ -3,7 +3,9 @@ import { describeCondition, toAnyOf } from "../../../provider/shared/access/alte
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import type { GateChange } from "../../../provider/shared/access/compare";
+import { toCondition } from "../../../provider/shared/access/coverage";
 import {
+    listValues,
     mapEntries,
     readCondition,
     type Entry,
@@ -23,8 +25,15 @@ import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/pol
 import { DRILL_CIDRS } from "../vault-pki/auth/cidrs";
 import { listKnown, type PlannedCluster, type PlannedPeople, type PlannedRole } from "./planned";
 import { VAULT_SIGN_IN_RECOVERY } from "../../../provider/shared/access/stored/record";
+import { isDottedClaim } from "./schema";
 import { parseSigningKeys } from "./public-keys";
-import { type AccessSettings, type PeopleSettings, listScopes, normalizePolicies } from "./settings";
+import {
+    type AccessSettings,
+    type PeopleSettings,
+    listScopes,
+    normalizePolicies,
+    toServiceAccount,
+} from "./settings";
 
 export const PEOPLE_GATE = "people";
 export const WORKLOADS_GATE = "workloads";
@@ -33,7 +42,10 @@ export type People = Pick<
     PlannedPeople,
     "mount" | "issuer" | "clientId" | "groupsClaim" | "scopes" | "mfa" | "groups" | "limits"
 >;
-export type Workload = Omit<PlannedRole, "tokenTtl">;
+export type Workload = Pick<
+    PlannedRole,
+    "role" | "subjects" | "claims" | "audience" | "policies" | "boundCidrs"
+>;
 export type Cluster = Pick<PlannedCluster, "label" | "mount" | "issuer" | "publicKeys"> & {
     readonly roles: readonly Workload[];
 };
@@ -56,12 +68,13 @@ const PERSONAL_SCOPES = ["email", "address", "phone", "offline_access"];
 /**
  * Prepares today's people for a comparison. Other scopes are the same way in, unless one is dropped that may bring the
  * groups. A first `mfa` is a lock-out: nobody has seen the identity provider send that claim, and most do not by default.
+ * Nobody gets in by a nested claim that an older release took with a dot, so its correction locks nobody out.
  */
 export function alignPeople(gates: readonly Gate[], { mfa, scopes, groupsClaim }: PeopleSettings): Gate[] {
     const planned = listScopes(scopes).sort();
     const isSpare = (scope: string): boolean =>
         PERSONAL_SCOPES.includes(scope) && !groupsClaim.includes(scope);
-    return mapEntries(gates, (entry, { id }) => {
+    const aligned = mapEntries(gates, (entry, { id }) => {
         if (id !== PEOPLE_GATE) return entry;
         const deployed = readCondition(entry.conditions.scopes)?.split(" ") ?? [];
         const keepsClaims = deployed.every((scope) => planned.includes(scope) || isSpare(scope));
@@ -75,6 +88,13 @@ export function alignPeople(gates: readonly Gate[], { mfa, scopes, groupsClaim }
         };
         return { ...entry, conditions };
     });
+    const works = ({ conditions }: Entry): boolean =>
+        ![...listValues(conditions.groupsClaim), ...listValues(conditions.mfa)].some((text) =>
+            isDottedClaim(text.replace(/=.*/, "")),
+        );
+    return aligned.map((gate) =>
+        gate.id === PEOPLE_GATE ? { ...gate, entries: gate.entries.filter(works) } : gate,
+    );
 }
 
 /** Vault takes a claim's name, or a JSON pointer to it. */
@@ -126,27 +146,38 @@ function describeWorkloads(name: string, clusters: readonly Cluster[], namespace
         entries: clusters.flatMap((cluster) =>
             cluster.roles.flatMap((role) => listRoleEntries(cluster, role, namespace)),
         ),
-        protectBy: ["address"],
+        protectBy: ["address", "serviceAccount", "subject"],
         unknown: clusters.flatMap(({ label, issuer, publicKeys, roles }) => [
             ...listUnknown(`workloads["${label}"]`, { issuer, publicKeys }),
-            ...roles.flatMap(({ role, audience, policies, boundCidrs }) =>
-                listUnknown(`workloads["${label}"].roles["${role}"]`, { audience, policies, boundCidrs }),
+            ...roles.flatMap(({ role, subjects, claims, audience, policies, boundCidrs }) =>
+                listUnknown(`workloads["${label}"].roles["${role}"]`, {
+                    subjects,
+                    claims,
+                    audience,
+                    policies,
+                    boundCidrs,
+                }),
             ),
         ]),
         unchecked: ["who may use the service accounts, or which address Vault sees behind a proxy"],
-        fix: "add the new cluster, role, key, policy or range, deploy, and remove the old one once the workloads have moved",
+        fix: `add the new cluster, role, key, policy or range, deploy, and remove the old one once the workloads have moved${clusters.length > 1 ? '. To protect an account in only one cluster, list it as "label:namespace/name"' : ""}`,
         ...VAULT_SIGN_IN_RECOVERY,
     };
 }
 
+/** A claim of such a name must not pass for the attribute. */
+const OWN_ATTRIBUTES =
+    /^(namespace|authMount|role|issuer|audience|policy|subject|serviceAccount|key|address|clientId)$/;
+
 function listRoleEntries(cluster: Cluster, settings: Workload, namespace: string): Entry[] {
     const { label, mount, issuer, publicKeys } = cluster;
-    const { role, audience, policies, boundCidrs } = settings;
-    if (issuer === UNKNOWN || audience === UNKNOWN) return [];
-    const serviceAccount = `${settings.namespace}/${settings.serviceAccount}`;
-    const login = { namespace, authMount: mount, role, issuer, serviceAccount, audience };
-    // Only a role that was changed in Vault is bound to no subject.
-    const anyAccount = settings.serviceAccount === "*" && { serviceAccount: { like: "*" } };
+    const { role, subjects, claims = {}, audience, policies, boundCidrs } = settings;
+    if (issuer === UNKNOWN || audience === UNKNOWN || hasUnknown(claims)) return [];
+    const login = { namespace, authMount: mount, role, issuer, audience };
+    const bound = Object.entries(claims).map(([claim, patterns]) => {
+        const attribute = OWN_ATTRIBUTES.test(claim) ? `claim ${claim}` : claim;
+        return [attribute, toAnyOf(listKnown(patterns).map((each) => toCondition(attribute, each)))] as const;
+    });
     const keyIds = listKnown(publicKeys).flatMap((text) =>
         parseSigningKeys(text, "publicKeys").map(({ id }) => id),
     );
@@ -160,28 +191,32 @@ function listRoleEntries(cluster: Cluster, settings: Workload, namespace: string
                   isDrill,
                   address: toAnyOf(own.map((within) => ({ within }))),
               }));
-    const limited = toLimitedRole(settings.limits);
-    return normalizePolicies(listKnown(policies)).flatMap((policy) =>
-        sources.map(({ isDrill, address }): Entry => ({
-            who: serviceAccount,
-            how: [
-                [`of ${label}`],
-                describePolicy(policy),
-                ...(address ? [describeCondition("address", address)] : []),
-            ],
-            groups: [label, role, policy],
-            ...(limited && { role: limited }),
-            ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
-            conditions: {
-                ...requireValues({ ...login, policy }),
-                ...anyAccount,
-                ...keys,
-                ...(address && { address }),
-            },
-            // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
-            ...(isDrill && { isAuxiliary: true }),
-        })),
-    );
+    return listKnown(subjects).flatMap((subject) => {
+        const account = toServiceAccount(subject);
+        const [attribute, who] = account === undefined ? ["subject", subject] : ["serviceAccount", account];
+        return normalizePolicies(listKnown(policies)).flatMap((policy) =>
+            sources.map(({ isDrill, address }): Entry => ({
+                who,
+                how: [
+                    [`of ${label}`],
+                    describePolicy(policy),
+                    ...bound.map(([claim, condition]) => describeCondition(claim, condition)),
+                    ...(address ? [describeCondition("address", address)] : []),
+                ],
+                groups: [label, role, policy, `${label}:${who}`],
+                ...(policy === ADMINISTRATOR_POLICY && { hasAllRights: true }),
+                conditions: {
+                    ...requireValues({ ...login, policy }),
+                    [attribute]: toCondition(attribute, who),
+                    ...Object.fromEntries(bound),
+                    ...keys,
+                    ...(address && { address }),
+                },
+                // Such a role only signs in to a restored copy, so it is of no use to the clients of the live server.
+                ...(isDrill && { isAuxiliary: true }),
+            })),
+        );
+    });
 }
 
 function isDrillRange(range: string): boolean {

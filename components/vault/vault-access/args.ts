@@ -46,7 +46,7 @@ export interface VaultOidcArgs {
     /** Refuses everyone who did not use a second factor. Default: Vault does not check this. */
     mfa?: VaultMfaArgs;
     /**
-     * How long a token is valid, "5m" to "12h". Renewing does not extend it, so someone who is removed from a group
+     * How long a token is valid, "5m" to "32d". Renewing does not extend it, so someone who is removed from a group
      * keeps its policies for at most this long. Default: "1h".
      */
     tokenTtl?: string;
@@ -67,27 +67,31 @@ export interface VaultGroupArgs {
     policies?: pulumi.Input<pulumi.Input<string>[]>;
 }
 
-/** A role for the pods of one Kubernetes service account. */
+/** A role for Kubernetes service accounts, or for pipelines. Give `serviceAccount` with its namespace, or `subjects`. */
 export interface VaultWorkloadRoleArgs {
+    /** The service account's Kubernetes namespace, or a pattern in which `*` stands for any text. Default: `namespaces`. */
+    namespace?: string;
+    /** Several namespaces or patterns, in place of `namespace`. Default: none. */
+    namespaces?: string[];
+    /** The service account's name, or a pattern: "*" is any account of the namespace. Default: `subjects` decides. */
+    serviceAccount?: string;
     /**
-     * The service account's Kubernetes namespace.
-     *
-     * @remedy Give the service account's namespace as a plain string, for example "cert-manager".
+     * Patterns for the token's subject, in place of a namespace and an account:
+     * `["repo:example/shop:ref:refs/heads/main"]`. Default: none.
      */
-    namespace: string;
+    subjects?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * The service account's name.
-     *
-     * @remedy Give the name of one service account as a plain string.
+     * Further claims that the token must have, by name or JSON pointer, each with patterns of which one must match:
+     * `{ ref_protected: ["true"] }`. Default: none.
      */
-    serviceAccount: string;
+    claims?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
     /**
-     * The audience that the service account's token must have. If two Vault clusters trust the same service account,
+     * The audience that the token must have. If two Vault clusters trust the same service account,
      * give each its own audience, so that neither can use a token at the other. Default: "vault".
      */
     audience?: pulumi.Input<string>;
     /**
-     * Names of the policies that its tokens get. They do not get Vault's `default` policy.
+     * Names of the policies that its tokens get, besides Vault's `default`.
      *
      * @remedy Give the names of the role's policies.
      */
@@ -97,14 +101,16 @@ export interface VaultWorkloadRoleArgs {
      * sees only its load balancer. No range may be broader than /8 (IPv6: /32). Default: any address.
      */
     boundCidrs?: pulumi.Input<pulumi.Input<string>[]>;
-    /** How long a token is valid, "1m" to "1h". It is a batch token, which cannot be renewed. Default: "10m". */
+    /** How long a token lasts unless it is renewed. Its leases end with it. Default: Vault's, usually 32 days. */
     tokenTtl?: string;
+    /** How long a token lasts with all renewals. Default: Vault's, usually 32 days. */
+    tokenMaxTtl?: string;
 }
 
-/** A Kubernetes cluster whose service accounts sign in. */
+/** A Kubernetes cluster whose service accounts sign in, or a CI service whose pipelines do. */
 export interface VaultWorkloadsArgs {
     /**
-     * The issuer in the cluster's service account tokens. Without `publicKeys`, Vault fetches the keys from this URL
+     * The issuer in the service accounts' or pipelines' tokens. Without `publicKeys`, Vault fetches the keys from this URL
      * without credentials, which an API server refuses by default. Vault must reach it:
      * VaultCluster's nodes only connect to port 443, within `egressCidrs`.
      *
@@ -144,12 +150,12 @@ export interface VaultAccessArgs<Workloads extends WorkloadsByLabel = WorkloadsB
     oidc?: VaultOidcArgs;
     /** The groups whose members may sign in, by label. Someone who is in none of them gets no token. Default: none. */
     groups?: Record<string, VaultGroupArgs>;
-    /** The Kubernetes clusters whose service accounts sign in, by label. Default: none. */
+    /** The Kubernetes clusters and CI services whose workloads sign in, by label. Default: none. */
     workloads?: Workloads;
     /**
      * Who must keep signing in: labels of groups and clusters, names of roles and policies, service accounts as
-     * "namespace/name", and addresses of workloads. Default: none. Groups of administrators are always
-     * protected.
+     * "namespace/name", subjects, and addresses of workloads. A name counts in each cluster that has it, and
+     * "label:namespace/name" in one. Default: none. Groups of administrators are always protected.
      */
     protect?: pulumi.Input<pulumi.Input<string>[]>;
     /** Whether the auth methods are protected against `destroy`, and against removing the component. Default: true. */

@@ -44,12 +44,15 @@ export interface Method extends Pick<PlannedCluster, "mount" | "issuer" | "publi
 
 /** A role cannot carry a mark. These are settings that every release writes, and that are not Vault's defaults. */
 const OWN_ROLES = {
-    jwt: z.object({
-        user_claim: z.literal("sub"),
-        bound_subject: z.string().startsWith("system:serviceaccount:"),
-        token_type: z.literal("batch"),
-        token_no_default_policy: z.literal(true),
-    }),
+    jwt: z.object({ user_claim: z.literal("sub"), token_type: z.enum(["service", "batch"]) }).and(
+        z.union([
+            z.object({ bound_subject: z.string().startsWith("system:serviceaccount:") }),
+            z.object({
+                bound_claims_type: z.literal("glob"),
+                bound_claims: z.object({ sub: z.unknown().nonoptional() }),
+            }),
+        ]),
+    ),
     oidc: z.object({
         user_claim: z.literal("sub"),
         claim_mappings: z.object({ preferred_username: z.literal("username") }),
@@ -157,7 +160,7 @@ function describeRedirection(roles: readonly string[]): string {
     return `this update would give another issuer, client or set of keys to ${formatContents(roles)}`;
 }
 
-export function describeMove(mount: string): string {
+function describeMove(mount: string): string {
     return `copy each such role to another auth method, and run \`bao delete auth/${mount}/role/NAME\``;
 }
 

@@ -10,7 +10,7 @@ import { matchesAny } from "../../../provider/shared/access/patterns";
 import { listValues } from "../../../provider/vault/client/lost-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { describeGates, PEOPLE_GATE, type Cluster, type People, type Workload } from "./access";
-import { listDeployedMounts, readDeployedTrust } from "./deployed";
+import { listDeployedMounts, readBindings, readDeployedTrust } from "./deployed";
 import { PEOPLE_ROLE } from "./settings";
 
 const textSchema = z.string().catch("");
@@ -113,15 +113,12 @@ function readCluster(children: readonly DeployedChild[], mount: string, label: s
 
 /** Returns the role once for each of its audiences. */
 function listWorkloads(role: z.output<typeof roleSchema>): Workload[] {
-    const [, , namespace = "*", serviceAccount = "*"] = role.boundSubject.split(":");
     return role.boundAudiences.map((audience) => ({
         role: role.roleName,
-        namespace,
-        serviceAccount,
+        ...readBindings(role.boundSubject, role.boundClaims),
         audience,
         policies: role.tokenPolicies,
         boundCidrs: role.tokenBoundCidrs.length === 0 ? undefined : role.tokenBoundCidrs,
-        ...toLimits(role.boundClaims),
     }));
 }
 

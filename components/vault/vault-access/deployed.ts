@@ -1,6 +1,7 @@
 /** Reads VaultAccess's auth methods and their configuration from its deployed children. */
 import { z } from "zod";
 import { tryParseJson } from "../../../provider/shared/json";
+import { listValues } from "../../../provider/vault/client/lost-values";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 
 /** The fields of `auth/<path>/config` that say whose tokens are accepted. */
@@ -22,6 +23,21 @@ export function listDeployedMounts(children: readonly DeployedChild[]): readonly
 export function readDeployedTrust(children: readonly DeployedChild[], mount: string): Trust | undefined {
     const dataJson = children.find(({ suffix }) => suffix === `config-${mount}`)?.outputs.dataJson;
     return typeof dataJson === "string" ? trustSchema.safeParse(tryParseJson(dataJson)).data : undefined;
+}
+
+/** Reads a role's subjects and claims, as Vault or its provider has them. The provider joins values with commas. */
+export function readBindings(
+    subject: unknown,
+    boundClaims: unknown,
+): { subjects: string[]; claims: Record<string, string[]> } {
+    const claims = Object.fromEntries(
+        Object.entries(boundClaims ?? {}).map(([claim, values]) => [
+            claim,
+            listValues(values).flatMap((each) => each.split(",")),
+        ]),
+    );
+    const { sub = ["*"], ...others } = claims;
+    return subject ? { subjects: listValues(subject), claims } : { subjects: sub, claims: others };
 }
 
 export function listDeployedGroups(children: readonly DeployedChild[]): readonly DeployedChild["outputs"][] {

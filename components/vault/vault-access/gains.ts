@@ -10,7 +10,7 @@ import type { VaultObjects } from "../ownership/reader";
 import { PEOPLE_GATE } from "./access";
 import { listDeployedMounts } from "./deployed";
 import { parseSigningKeys } from "./public-keys";
-import { PEOPLE_ROLE, type AccessSettings } from "./settings";
+import { PEOPLE_ROLE, type AccessSettings, type RoleSettings } from "./settings";
 import { quoteArgument } from "../../../provider/shared/text/naming";
 
 const nameKey = (id: string): string => `the key ${id.slice(0, 8)}`;
@@ -22,7 +22,18 @@ const readKeys: ReadValue = (texts = []) => ({
 const readSecret: ReadValue = (value) =>
     value === undefined ? undefined : { value: digestValue(value), isSecret: true };
 
-const LIFETIME = { read: readLifetime, so: "tokens last longer" };
+/** A server may be configured otherwise. */
+const VAULT_DEFAULT = { value: 32 * 24 * 3600, text: "Vault's default" };
+const LIFETIME = {
+    read: (value: unknown) => (value ? readLifetime(value) : VAULT_DEFAULT),
+    so: "tokens last longer",
+};
+const RENEWALS = { ...LIFETIME, so: "tokens can be renewed for longer" };
+const TOKEN_TYPE = {
+    read: (type: unknown) =>
+        type === "batch" ? { value: 0, text: "batch tokens" } : { value: 1, text: "service tokens" },
+    so: "they can be renewed, and have the policy default",
+};
 const ISSUER = {
     read: readText(),
     fix: "add the new issuer under another label, and deploy. Remove the old one once the workloads have moved",
@@ -77,10 +88,19 @@ export function listSignInSettings(
             { ...CA_BUNDLE, so, ...(!mustStay && { fix: undefined }) },
         ];
     };
-    const compareTtl = (owner: string, mount: string, role: string, tokenTtl: string): Setting => {
-        const deployed =
-            read(`role-${mount}.${role}`, "tokenTtl") ?? readFound(`auth/${mount}/role/${role}`, "token_ttl");
-        return [`${owner}.tokenTtl`, deployed, tokenTtl, LIFETIME];
+    const readRole = (mount: string, role: string, field: string) =>
+        read(`role-${mount}.${role}`, field) ??
+        readFound(`auth/${mount}/role/${role}`, field.replaceAll(/[A-Z]/g, "_$&").toLowerCase());
+    const compareTokens = (owner: string, mount: string, settings: RoleSettings): Setting[] => {
+        const { role, tokenTtl, tokenMaxTtl } = settings;
+        const [argument, type] = [`${owner}.roles["${role}"]`, readRole(mount, role, "tokenType")];
+        return [
+            [`${argument}.tokenTtl`, readRole(mount, role, "tokenTtl"), tokenTtl, LIFETIME],
+            // A batch token, which releases up to 0.7.0 gave, has no renewals to limit.
+            type?.value === "batch"
+                ? [argument, type, "service", TOKEN_TYPE]
+                : [`${argument}.tokenMaxTtl`, readRole(mount, role, "tokenMaxTtl"), tokenMaxTtl, RENEWALS],
+        ];
     };
     const ofClusters = clusters.flatMap(
         ({ label, mount, issuer, caBundle, publicKeys, roles }): Setting[] => {
@@ -91,9 +111,7 @@ export function listSignInSettings(
                 publicKeys === undefined
                     ? compareCa(owner, former, caBundle, keys !== undefined && keys.value === undefined)
                     : [`${owner}.publicKeys`, keys, publicKeys, KEYS],
-                ...roles.map(({ role, tokenTtl }) =>
-                    compareTtl(`${owner}.roles["${role}"]`, former, role, tokenTtl),
-                ),
+                ...roles.flatMap((role) => compareTokens(owner, former, role)),
             ];
         },
     );
@@ -118,7 +136,7 @@ export function listSignInSettings(
             clientSecret,
             SECRET,
         ],
-        compareTtl("oidc", former, PEOPLE_ROLE, people.tokenTtl),
+        ["oidc.tokenTtl", readRole(former, PEOPLE_ROLE, "tokenTtl"), people.tokenTtl, LIFETIME],
         ...ofClusters,
         ...authorities,
     ];

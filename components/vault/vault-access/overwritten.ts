@@ -4,6 +4,7 @@ import type { Removal } from "../../../provider/shared/access/removals";
 import { findLostValues, listValues, UNSET_TOKEN_FIELDS } from "../../../provider/vault/client/lost-values";
 import type { VaultObjects } from "../ownership/reader";
 import { toPointer } from "./access";
+import { readBindings } from "./deployed";
 import { buildPeopleFields, listRedirectUris } from "./people";
 import {
     listKnown,
@@ -13,6 +14,7 @@ import {
     type PlannedSettings,
 } from "./planned";
 import { listKeyPems } from "./public-keys";
+import { isDottedClaim } from "./schema";
 import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, SIGNING_ALGORITHMS } from "./settings";
 import { buildWorkloadFields } from "./workloads";
 
@@ -57,13 +59,14 @@ export function compareCluster(
     ];
     const roles = cluster.roles.flatMap((role) => {
         const path = `auth/${mount}/role/${role.role}`;
-        const { bound_subject, token_bound_cidrs, ...data } = objects[path] ?? {};
-        const [, , namespace = "", serviceAccount = ""] = String(bound_subject).split(":");
+        const { bound_subject, bound_claims, token_bound_cidrs, ...data } = objects[path] ?? {};
         const [policies, boundCidrs] = [listValues(data.token_policies), listIfAny(token_bound_cidrs)];
-        const [audience, limits] = [listValues(data.bound_audiences), listValues(data.bound_claims)];
-        const found = { namespace, serviceAccount, audience, policies, boundCidrs, limits };
-        const declared = { ...role, policies: foldPolicies(role), ...buildWorkloadFields(role) };
-        const written = { ...UNSET, groups_claim: "", boundCidrs: [], ...declared };
+        const audience = listValues(data.bound_audiences);
+        const found = { ...readBindings(bound_subject, bound_claims), audience, policies, boundCidrs };
+        // Releases up to 0.7.0 wrote batch tokens. The table shows that change, as it does for a deployed role.
+        const tokens = data.token_type === "batch" ? {} : buildWorkloadFields(role);
+        const { tokenTtl: _ttl, tokenMaxTtl: _max, ...declared } = { ...role, policies: foldPolicies(role) };
+        const written = { ...UNSET, groups_claim: "", claims: {}, boundCidrs: [], ...declared, ...tokens };
         if (objects[path]) removals.push(findLostValues(path, { ...data, ...found }, written, isSecret));
         return audience.map((each) => ({ ...role, ...found, audience: each }));
     });
@@ -104,7 +107,13 @@ export function comparePeople(
         const policies = foldPolicies(group, group.administrators);
         return findLostValues(`groups["${group.label}"]`, readGroup(group.name), { policies }, isSecret);
     });
-    const actual = { ...data, ...found, groups: names, bound_claims: others };
+    const actual = {
+        ...data,
+        ...found,
+        groups: names,
+        bound_claims: others,
+        ...(isDottedClaim(groupsClaim) && { groupsClaim: "" }),
+    };
     const writtenConfig = { ...UNSET_CONFIG, default_role: PEOPLE_ROLE, bound_issuer: "" };
     const uris = typeof address === "string" ? listRedirectUris(address, mount) : address;
     removals.push(

@@ -17,7 +17,7 @@ type PlannedValue<Value> =
 export type PlannedSettings = AsPlanned<AccessSettings>;
 export type PlannedPeople = AsPlanned<PeopleSettings> & { readonly limits?: readonly string[] };
 export type PlannedCluster = AsPlanned<ClusterSettings>;
-export type PlannedRole = AsPlanned<RoleSettings> & { readonly limits?: readonly string[] };
+export type PlannedRole = AsPlanned<RoleSettings>;
 
 export function listKnown(list: Planned<string[]> | undefined): readonly string[] {
     if (list === UNKNOWN || list === undefined) return [];

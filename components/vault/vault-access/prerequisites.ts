@@ -7,7 +7,7 @@ import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/pol
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { Context } from "../../shared/component";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { inform, warn } from "../../shared/warn";
+import { warn } from "../../shared/warn";
 import type { VaultReader } from "../ownership/reader";
 import { readDeployedTrust } from "./deployed";
 import type { PlannedCluster, PlannedSettings } from "./planned";
@@ -32,12 +32,12 @@ export async function explainPrerequisites(
 }
 
 /** An internal name, an IP address, a port or a private CA suggests that the issuer is the API server itself. */
-function classifyIssuer(issuer: string, hasCaBundle: boolean): "public" | "apiServer" | "unclear" {
-    if (!URL.canParse(issuer)) return "unclear";
-    const { hostname, port } = new URL(issuer);
-    if (PUBLIC_ISSUER.test(hostname)) return "public";
-    const isInternal = /^kubernetes\.default(\.|$)|^\[/.test(hostname) || isIP(hostname) !== 0;
-    return isInternal || port !== "" || hasCaBundle ? "apiServer" : "unclear";
+function isApiServer(issuer: string, hasCaBundle: boolean): boolean {
+    const { hostname = "", port = "" } = URL.parse(issuer) ?? {};
+    if (PUBLIC_ISSUER.test(hostname)) return false;
+    return (
+        /^kubernetes\.default(\.|$)|^\[/.test(hostname) || isIP(hostname) !== 0 || port !== "" || hasCaBundle
+    );
 }
 
 /**
@@ -51,13 +51,12 @@ function explainDiscovery(
 ): void {
     // Pulumi's usual mocks have no last deployment, so the advice would never end.
     if (!canRunProviders()) return;
-    for (const { label, mount, issuer, caBundle, publicKeys } of clusters) {
+    for (const { label, mount, issuer, caBundle, publicKeys, roles } of clusters) {
         if (publicKeys !== undefined || issuer === UNKNOWN) continue;
         if (readDeployedTrust(children, mount)?.oidc_discovery_url === issuer) continue;
-        const kind = classifyIssuer(issuer, caBundle !== undefined);
-        const message = `${nameProperty(`workloads["${label}"].issuer`)}: ${DISCOVERY_ADVICE}`;
-        if (kind === "apiServer") warn(message, parent);
-        if (kind === "unclear") inform(message, parent);
+        const hasAccounts = roles.some(({ serviceAccount }) => serviceAccount !== undefined);
+        if (hasAccounts && isApiServer(issuer, caBundle !== undefined))
+            warn(`${nameProperty(`workloads["${label}"].issuer`)}: ${DISCOVERY_ADVICE}`, parent);
     }
 }
 

@@ -1,5 +1,6 @@
 /** Defines the defaults and limits of VaultAccess's arguments. */
 import { z } from "zod";
+import { parseDuration } from "../../../provider/shared/duration";
 import { NODE_POLICY } from "../../../provider/vault/initialization/policies";
 import { namespaceField, objectNameField } from "../../kubernetes/api/fields";
 import {
@@ -57,10 +58,29 @@ const claimValueField = textField(
     /^(?!\s)[^,\p{C}]+(?<!\s)$/u,
     "Give one value as the token has it, without spaces at either end. The Vault provider only takes values without commas: in place of a distinguished name, have the identity provider send a plain name or an id.",
 );
-const mountField = pathField.superRefine((mount, context) => {
-    const owner = RESERVED_MOUNTS.get(mount);
-    if (owner !== undefined) context.addIssue(`"${mount}" is taken. ${owner} Use another path.`);
+const patternsField = z
+    .array(
+        claimValueField.refine(
+            (text) => !text.includes("?"),
+            'Vault\'s only wildcard is "*". Use that in place of "?".',
+        ),
+    )
+    .min(1, "No token would match. Give at least one value.");
+const claimField = wordField.superRefine((claim, context) => {
+    if (isDottedClaim(claim))
+        context.addIssue(
+            `Vault does not read a dot as a step into a nested claim, so nobody could sign in. Write "/${claim.replaceAll(".", "/")}", or "/${claim}" if the claim's own name has the dot.`,
+        );
 });
+const mountField = checkedText((mount) => {
+    const parts = mount.split("/");
+    if (/^(auth|v1)\//.test(mount) || !parts.every((part) => pathField.safeParse(part).success))
+        return 'Invalid path. Use lower-case letters, digits, "_" and "-", with "/" between the parts, and without "auth/".';
+    const [first = ""] = parts;
+    const owner = RESERVED_MOUNTS.get(first);
+    return owner && `"${first}" is taken. ${owner} Use another path.`;
+});
+const lifetimeField = durationBetween("1m", "3650d");
 const policyField = checkedText((name) => {
     if (name.toLowerCase() === "root")
         return `Vault never grants the "root" policy at sign-in. Name a policy for administrators instead or, with VaultInitialization, give a group ${quoteArgument("administrators", "true")}.`;
@@ -74,7 +94,7 @@ const caBundleField = parsedText((bundle) =>
 
 const mfaSchema = schemaFor<VaultMfaArgs>()
     .fields({
-        claim: wordField.default("amr"),
+        claim: claimField.default("amr"),
         values: z
             .array(claimValueField)
             .min(1, 'Nobody could sign in. Give at least one value, for example "mfa".'),
@@ -99,10 +119,10 @@ const oidcSchema = schemaFor<VaultOidcArgs>()
             "The secret is empty, or begins or ends with a space or line break. Give it exactly as the identity provider shows it.",
         ),
         caBundle: caBundleField,
-        groupsClaim: wordField.default("groups"),
+        groupsClaim: claimField.default("groups"),
         scopes: z.array(wordField).default([]),
         mfa: mfaSchema,
-        tokenTtl: durationBetween("5m", "12h").default("1h"),
+        tokenTtl: durationBetween("5m", "32d").default("1h"),
         mount: mountField.default("oidc"),
     })
     .check(
@@ -127,14 +147,59 @@ const groupSchema = schemaFor<VaultGroupArgs>()
         ),
     );
 
-const roleSchema = schemaFor<VaultWorkloadRoleArgs>().fields({
-    namespace: namespaceField,
-    serviceAccount: objectNameField,
-    audience: claimValueField.default("vault"),
-    policies: z.array(policyField).min(1, "The role's tokens could do nothing. Give at least one policy."),
-    boundCidrs: boundCidrsField,
-    tokenTtl: durationBetween("1m", "1h").default("10m"),
-});
+/** Takes a name, or a pattern that some name matches. */
+function allowPattern(field: z.ZodType<string>): z.ZodString {
+    return checkedText((text) => field.safeParse(text.replaceAll("*", "a")).error?.issues[0]?.message);
+}
+
+const roleSchema = schemaFor<VaultWorkloadRoleArgs>()
+    .fields({
+        namespace: allowPattern(namespaceField),
+        namespaces: z
+            .array(allowPattern(namespaceField))
+            .min(1, "Nobody could sign in. Give at least one namespace."),
+        serviceAccount: allowPattern(objectNameField),
+        subjects: patternsField,
+        claims: mapOf(
+            claimField.refine(
+                (claim) => !/^\/?sub$/.test(claim),
+                `Give the subject in ${quoteArgument("subjects")}.`,
+            ),
+            patternsField,
+        ),
+        audience: claimValueField.default("vault"),
+        policies: z
+            .array(policyField)
+            .min(1, "The role's tokens could do nothing. Give at least one policy."),
+        boundCidrs: boundCidrsField,
+        tokenTtl: lifetimeField,
+        tokenMaxTtl: lifetimeField,
+    })
+    .check(
+        rule((role, refuse) => {
+            const given = (["namespace", "namespaces", "subjects"] as const).filter((key) =>
+                isGiven(role, key),
+            );
+            if (given.length !== 1)
+                refuse(
+                    given[1] ?? "namespace",
+                    `Give exactly one of ${quoteArgument("namespace")}, ${quoteArgument("namespaces")} and, for a pipeline, ${quoteArgument("subjects")}.`,
+                );
+            else if (isGiven(role, "subjects") === isGiven(role, "serviceAccount"))
+                refuse(
+                    "serviceAccount",
+                    `With a namespace, give the account's name, or "*" for any. With ${quoteArgument("subjects")}, leave it out.`,
+                );
+        }),
+        refuseIf(
+            ({ tokenTtl, tokenMaxTtl }) =>
+                tokenTtl !== undefined &&
+                tokenMaxTtl !== undefined &&
+                parseDuration(tokenTtl) > parseDuration(tokenMaxTtl),
+            "tokenMaxTtl",
+            `Vault refuses a limit below ${quoteArgument("tokenTtl")}. Give at least that.`,
+        ),
+    );
 
 const clusterSchema = schemaFor<VaultWorkloadsArgs>()
     .fields({
@@ -202,13 +267,27 @@ export const accessSchema = schemaFor<VaultAccessArgs>()
             const mounts = knownEntries(workloads).map(
                 ([label, { mount }]) => [`workloads["${label}"].mount`, mount ?? deriveMount(label)] as const,
             );
-            refuseDuplicates(refuse, [["oidc.mount", oidc?.mount], ...mounts], "Use a path only once.");
+            const all = [["oidc.mount", oidc?.mount] as const, ...mounts];
+            refuseDuplicates(refuse, all, "Use a path only once.");
+            for (const [property, mount] of all) {
+                const [outer] = all.find(([, other]) => other && mount?.startsWith(`${other}/`)) ?? [];
+                if (outer)
+                    refuse(
+                        property,
+                        `It is below ${outer}, and Vault cannot nest auth methods. Use another path.`,
+                    );
+            }
         }),
     );
 
 /** Returns the default path of a cluster's auth method. */
 export function deriveMount(label: string): string {
     return `jwt-${label.toLowerCase()}`;
+}
+
+/** A name with a slash or a colon is a pointer, a URL or a URN, whose dots are its own. */
+export function isDottedClaim(claim: string): boolean {
+    return /^[^/:]+\.[^/:]+$/.test(claim);
 }
 
 function isIssuerUrl(text: string): boolean {

@@ -10,7 +10,11 @@ import { deriveMount, type accessSchema } from "./schema";
 type Args = Settings<VaultAccessArgs, typeof accessSchema>;
 
 export type GroupSettings = Required<Args["groups"][string]> & { readonly label: string };
-export type RoleSettings = Args["workloads"][string]["roles"][string] & { readonly role: string };
+export type RoleSettings = Args["workloads"][string]["roles"][string] & {
+    readonly role: string;
+    /** The patterns for the token's subject, however the program gives them. */
+    readonly subjects: pulumi.Input<pulumi.Input<string>[]>;
+};
 
 /** The client's secret is not part of these, so that no check or table ever has it. */
 export interface PeopleSettings extends Omit<NonNullable<Args["oidc"]>, "clientSecret"> {
@@ -45,7 +49,11 @@ export function resolveAccessSettings({ address, oidc, groups, workloads }: Args
         label,
         mount: cluster.mount ?? deriveMount(label),
         hasDefaultMount: cluster.mount === undefined,
-        roles: sortEntries(cluster.roles).map(([role, args]) => ({ ...args, role })),
+        roles: sortEntries(cluster.roles).map(([role, args]) => ({
+            ...args,
+            role,
+            subjects: listSubjects(args),
+        })),
     }));
     return { address, people: oidc && listPeople(oidc), clusters };
 }
@@ -66,13 +74,19 @@ export function listScopes(scopes: readonly string[]): string[] {
     return [...new Set(["profile", ...scopes])].filter((scope) => scope !== "openid");
 }
 
-export function formatSubject(account: Pick<RoleSettings, "namespace" | "serviceAccount">): string {
-    return `system:serviceaccount:${account.namespace}:${account.serviceAccount}`;
+function listSubjects(role: Args["workloads"][string]["roles"][string]): RoleSettings["subjects"] {
+    const { subjects, namespace = "", namespaces = [namespace], serviceAccount = "" } = role;
+    return subjects ?? namespaces.map((each) => `system:serviceaccount:${each}:${serviceAccount}`);
+}
+
+/** Returns "namespace/name" if the subject is that of a service account. */
+export function toServiceAccount(subject: string): string | undefined {
+    return /^system:serviceaccount:([^:]+):([^:]+)$/.exec(subject)?.slice(1).join("/");
 }
 
 /** Names Vault's group after the identity provider's. The digest keeps "/a/b" and "a-b" apart. */
 export function deriveGroupName(mount: string, claimValue: string): string {
     const words = claimValue.toLowerCase().match(/[a-z0-9]+/g) ?? [];
     const digest = createHash("sha256").update(claimValue).digest("hex").slice(0, 8);
-    return [mount, ...words, digest].join("-");
+    return [...mount.split("/"), ...words, digest].join("-");
 }

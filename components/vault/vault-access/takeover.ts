@@ -1,13 +1,10 @@
 /** Looks at Vault before VaultAccess writes: refuses others' objects, and imports its own that the state lacks. */
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { Context } from "../../shared/component";
-import { warn } from "../../shared/warn";
 import { checkClaims } from "../ownership/claims";
 import type { VaultReader } from "../ownership/reader";
-import { shouldRetain } from "../ownership/retention";
 import type { TakeoverPlan } from "../vault-pki/transforms";
 import {
-    describeMove,
     listForeignRoles,
     listGroupClaims,
     listMethodClaims,
@@ -57,20 +54,14 @@ export async function planTakeover(
     ]);
     const imports = await Promise.all(own.flatMap(({ listImports }) => listImports?.() ?? []));
     const importIds = new Map(imports.flatMap((ids) => Object.entries(ids)));
-    const report = (message: string): void => {
-        warn(message, parent);
-    };
     const retained = new Set<string>();
     // `destroy` runs no program, and `pulumi state unprotect` allows it without an update. So every run looks.
     for (const method of methods) {
         const suffix = `auth-${method.mount}`;
         if (!importIds.has(suffix) && !listDeployedMounts(existing.children).includes(method.mount)) continue;
-        const shared = {
-            what: `The auth method "${method.mount}"`,
-            listForeign: () => listForeignRoles(existing, method),
-            remedy: describeMove(method.mount),
-        };
-        if (await shouldRetain(shared, report)) retained.add(suffix);
+        // Roles that cannot be listed may be somebody else's.
+        const others = await listForeignRoles(existing, method).catch(() => undefined);
+        if (others?.length !== 0) retained.add(suffix);
     }
     const people =
         planned.people && comparePeople(planned.people, planned.address, reader.objects, hasSecrets);

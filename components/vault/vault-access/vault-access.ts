@@ -1,6 +1,7 @@
-/** Defines the VaultAccess component: how people and Kubernetes workloads sign in to Vault without a stored secret. */
+/** Defines the VaultAccess component: how people, Kubernetes workloads and pipelines sign in to Vault without a stored secret. */
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
+import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subjects";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { mergeGates, subtractGates } from "../../../provider/shared/access/attempt";
 import type { Removal } from "../../../provider/shared/access/removals";
@@ -42,7 +43,7 @@ import { warnAboutBundle } from "../../pki/certificate-warnings";
 
 /**
  * Sign-in to Vault or OpenBao without long-lived secrets: people by OpenID Connect, with policies by group, and
- * Kubernetes workloads by the tokens of their service accounts. It writes no policies, and leaves the administrators'
+ * Kubernetes workloads and pipelines by their own tokens. It writes no policies, and leaves the administrators'
  * certificates as they are: you need them for recovery.
  */
 export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> extends GateComponent {
@@ -82,7 +83,11 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
             listPeople: listAdministratorGroups,
             listSettings: (stored) => (read) =>
                 listSignInSettings(read, stored, settings, parsed.oidc?.clientSecret, reader.objects),
-            listOpenings: (change) => [findLostMfa(settings, change.deployed)],
+            listOpenings: (change) => [...listOpenings(change), findLostMfa(settings, change.deployed)],
+            findWarning: (gate) => {
+                const open = findOpenSubjects(gate);
+                return open && { text: `${open.text} ${open.remedy}`, kind: "openToStrangers" };
+            },
             describe: (inputs) => {
                 // The cast is safe: only the settings' inputs can be unknown.
                 const planned = inputs.settings as PlannedSettings;

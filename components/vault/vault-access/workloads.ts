@@ -1,10 +1,11 @@
-/** Declares the JWT auth method of a Kubernetes cluster, and a role for each of its service accounts. */
+/** Declares the JWT auth method of a Kubernetes cluster or a CI service, and its roles. */
 import * as pulumi from "@pulumi/pulumi";
 import { normalizeBoundCidrs } from "../vault-pki/auth/cidrs";
 import type { WorkloadsByLabel } from "./args";
 import { type AccessContext, createAuthMount, declareRole, type RoleFields } from "./auth-mount";
 import { listKeyPems } from "./public-keys";
-import { formatSubject, normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
+import { normalizePolicies, type ClusterSettings, type RoleSettings } from "./settings";
+import { sortDistinct } from "../../../provider/shared/group-by";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
@@ -16,10 +17,10 @@ export interface WorkloadRoleAccess {
     readonly role: pulumi.Output<string>;
     /** The audience that the service account's token must have. */
     readonly audience: pulumi.Output<string>;
-    /** The service account's Kubernetes namespace. */
-    readonly namespace: string;
-    /** The service account's name. */
-    readonly serviceAccount: string;
+    /** The service account's Kubernetes namespace; undefined unless the role admits exactly one. */
+    readonly namespace?: string;
+    /** The service account's name; undefined unless the role admits exactly one. */
+    readonly serviceAccount?: string;
     /** The Vault namespace that has the role; undefined for the root namespace. */
     readonly vaultNamespace?: pulumi.Output<string | undefined>;
     /** The URL from which Vault fetches the cluster's keys; undefined with `publicKeys`. */
@@ -64,30 +65,62 @@ export function createWorkloads(
     const discoveryUrl = pulumi.output(publicKeys === undefined ? issuer : undefined);
     const vaultNamespace = pulumi.output(namespacePath.then((path) => path || undefined));
     const entries = roles.map((settings): [string, WorkloadRoleAccess] => {
-        const { namespace, serviceAccount } = settings;
         const role = createRole(context, mount, settings);
         const audience = pulumi.output(settings.audience);
         return [
             settings.role,
-            { mount, role, audience, namespace, serviceAccount, vaultNamespace, discoveryUrl },
+            { mount, role, audience, ...selectExactNames(settings), vaultNamespace, discoveryUrl },
         ];
     });
     return { mount, roles: Object.fromEntries(entries) };
 }
 
+function selectExactNames({
+    namespace,
+    serviceAccount,
+}: RoleSettings): Pick<RoleSettings, "namespace" | "serviceAccount"> {
+    return {
+        ...(namespace?.includes("*") === false && { namespace }),
+        ...(serviceAccount?.includes("*") === false && { serviceAccount }),
+    };
+}
+
 /** Returns the role's fields that depend on no output. */
-export function buildWorkloadFields({ tokenTtl }: Pick<RoleSettings, "tokenTtl">): RoleFields {
-    const ttl = toSeconds(tokenTtl);
-    // Batch tokens use no storage, however many are issued.
-    const tokens = { tokenType: "batch", tokenTtl: ttl, tokenMaxTtl: ttl, tokenNoDefaultPolicy: true };
-    return { roleType: "jwt", userClaim: "sub", ...tokens };
+export function buildWorkloadFields({
+    tokenTtl,
+    tokenMaxTtl,
+}: Pick<RoleSettings, "tokenTtl" | "tokenMaxTtl">): RoleFields {
+    return {
+        roleType: "jwt",
+        userClaim: "sub",
+        // Secrets operators look up and renew their tokens, and a lease ends with the token that took it.
+        tokenType: "service",
+        tokenNoDefaultPolicy: false,
+        // Zero is Vault's default.
+        tokenTtl: tokenTtl === undefined ? 0 : toSeconds(tokenTtl),
+        tokenMaxTtl: tokenMaxTtl === undefined ? 0 : toSeconds(tokenMaxTtl),
+    };
+}
+
+/** Vault's `bound_subject` is one exact value. Only a bound claim can be a list or a pattern. */
+function bindToken({ whenValid }: AccessContext, settings: RoleSettings): Partial<RoleFields> {
+    const { namespace, serviceAccount } = selectExactNames(settings);
+    const isExact = namespace !== undefined && serviceAccount !== undefined;
+    const claims = Object.entries({ ...settings.claims, ...(!isExact && { sub: settings.subjects }) }).map(
+        ([claim, values]) => [claim, whenValid(values).apply((all) => sortDistinct(all).join(","))] as const,
+    );
+    return {
+        // Left out, a former subject would stay.
+        boundSubject: isExact ? `system:serviceaccount:${namespace}:${serviceAccount}` : "",
+        ...(claims.length > 0 && { boundClaimsType: "glob", boundClaims: Object.fromEntries(claims) }),
+    };
 }
 
 function createRole(context: AccessContext, mount: string, settings: RoleSettings): pulumi.Output<string> {
     const { whenValid } = context;
     const { urn } = declareRole(context, mount, settings.role, {
         ...buildWorkloadFields(settings),
-        boundSubject: formatSubject(settings),
+        ...bindToken(context, settings),
         boundAudiences: [settings.audience],
         tokenBoundCidrs: whenValid(settings.boundCidrs).apply((cidrs) =>
             cidrs === undefined ? [] : [...normalizeBoundCidrs(cidrs, "boundCidrs").forTokens],

@@ -8,8 +8,10 @@ import {
     splitEntries,
     toCondition,
 } from "./coverage";
-import { listAlternatives, listValues, type Alternative, type Entry } from "./gate";
+import { listAlternatives, listValues, readCondition, type Alternative, type Entry } from "./gate";
 import { findLostRights, withoutPolicy } from "./entry-rights";
+import { matchesAny } from "./patterns";
+import { groupBy } from "../group-by";
 
 /** A gate's valid entries before and after a change. */
 export interface GateEntries {
@@ -44,7 +46,11 @@ export function checkProtection(item: string, gate: GateEntries): Protection {
         .map((isNamed) => checkName(item, gate, isNamed));
     if (results.length === 0)
         return gate.after.every(hasOtherName) ? checkValue(item, gate) : checkNewName(item, gate);
-    if (gate.before.some((entry) => hasOtherName(entry) && hasValue(entry, item, gate)))
+    const hasAccount = ({ conditions }: Entry): boolean =>
+        matchesAny(listValues(conditions.serviceAccount), item);
+    if (
+        gate.before.some((entry) => hasOtherName(entry) && (hasValue(entry, item, gate) || hasAccount(entry)))
+    )
         results.push(checkValue(item, gate));
     if (results.every((result) => result === "kept")) return "kept";
     return results.every((result) => result === "removed") ? "removed" : "replaced";
@@ -68,7 +74,23 @@ function checkName(item: string, gate: GateEntries, isNamed: (entry: Entry) => b
         // A group keeps access if one member does. A single caller may be anywhere in its address range.
         return remaining.length > 0 && (entry.who !== item || keepsAddresses(entry, remaining, gate));
     };
-    return before.some(keepsAccess) ? "kept" : "replaced";
+    return holdsInEachCluster(before, keepsAccess) ? "kept" : "replaced";
+}
+
+/**
+ * At Vault, a name in another cluster is another caller. Each auth method must keep one of its entries, unless another
+ * that trusts the same issuer and keys does.
+ */
+function holdsInEachCluster(entries: readonly Entry[], keepsAccess: (entry: Entry) => boolean): boolean {
+    const toTrust = ({ conditions: { issuer, key } }: Entry) => ({
+        ...(issuer && { issuer }),
+        ...(key && { key }),
+    });
+    const methods = [...groupBy(entries, ({ conditions }) => readCondition(conditions.authMount)).values()];
+    const kept = methods.filter((own) => own.some(keepsAccess)).flat();
+    return methods.every((own) =>
+        own.some((entry) => kept.some((other) => conditionsOverlap(toTrust(entry), toTrust(other)))),
+    );
 }
 
 /** Returns whether the entry lists exactly this value. A wider pattern or range does not count. */
@@ -101,7 +123,7 @@ function checkValue(value: string, gate: GateEntries): Protection {
             after.some(({ conditions }) =>
                 conditionsOverlap(conditions, { ...entry.conditions, ...restriction }),
             );
-        return before.length === 0 || before.some(keepsAccess) ? "kept" : "replaced";
+        return holdsInEachCluster(before, keepsAccess) ? "kept" : "replaced";
     });
     return results.find((result) => result !== "unrelated") ?? "unrelated";
 }

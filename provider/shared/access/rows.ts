@@ -114,9 +114,9 @@ function toRow(sign: Row["sign"], entry: Entry, who: string, details: readonly s
     return { sign, ...words, caller: identifyCaller(entry) };
 }
 
-/** A subject that has two roles counts twice. */
+/** A subject that has two roles, or is in two clusters, counts twice. */
 export function identifyCaller({ who, conditions }: Entry): string {
-    return JSON.stringify([who, conditions.role]);
+    return JSON.stringify([who, conditions.role, ...listValues(conditions.authMount)]);
 }
 
 /** Lists the phrases that all entries share, such as the issuer. The first one is always printed. */

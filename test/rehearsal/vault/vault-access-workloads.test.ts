@@ -21,6 +21,7 @@ import { readLockoutToken } from "../../support/vault/vault-pki-program";
 import { openVault, openVaultStack, type RunningSingle } from "../../support/vault/vault-stack";
 
 const SHOP = { namespace: "shop", serviceAccount: "api", policies: ["shop"] };
+const DAY = 24 * 3600;
 const PRIVATE_ISSUER = "https://kubernetes.default.svc.cluster.local";
 const [key, privateClusterKey, nextKey] = [createSigningKey(), createSigningKey("ec"), createSigningKey()];
 const refusalOf = async (run: Promise<unknown>) => (await failureOf(run)).message.replace(/\s+/g, " ");
@@ -50,6 +51,15 @@ for (const [product, findProgram] of [
             vaultAccessProgram(vault, { workloads: { main, edge: edge() }, ...args }, options);
         const signsIn = async (mount: string, jwt: string, from = "127.0.1.5", prefix = "") =>
             (await api.statusFrom(from, `${prefix}auth/${mount}/login`, { role: "shop", jwt })) === 200;
+        const signIn = async (account = "shop:api", role = "shop") => {
+            const login = { role, jwt: key.signToken(main.issuer, account) };
+            return new VaultApi(
+                vault.server.url,
+                (await api.call("POST", "auth/jwt-main/login", login)).token,
+            );
+        };
+        const works = async (client: VaultApi) =>
+            (await client.call("GET", "auth/token/lookup-self")).status === 200;
         const edgeToken = () => privateClusterKey.signToken(PRIVATE_ISSUER, "shop:api");
 
         before(async function () {
@@ -88,14 +98,6 @@ for (const [product, findProgram] of [
         });
 
         it("admits one service account, with one audience, of one cluster", async () => {
-            const login = { role: "shop", jwt: key.signToken(main.issuer, "shop:api") };
-            const { token = "" } = await api.call("POST", "auth/jwt-main/login", login);
-            const {
-                policies,
-                type,
-                creation_ttl: ttl,
-            } = await api.ok("POST", "auth/token/lookup", { token });
-            assert.deepEqual({ policies, type, ttl }, { policies: ["shop"], type: "batch", ttl: 600 });
             const attempts = {
                 "given keys": await signsIn("jwt-edge", edgeToken()),
                 "another address": await signsIn("jwt-edge", edgeToken(), "127.0.2.5"),
@@ -114,7 +116,107 @@ for (const [product, findProgram] of [
             );
         });
 
+        it("gives the tokens that External Secrets and the Vault Secrets Operator need", async () => {
+            // One-time SSH passwords are leased like database users, and need no second server.
+            await api.ok("POST", "sys/mounts/ssh", { type: "ssh", config: { default_lease_ttl: "24h" } });
+            await api.ok("POST", "ssh/roles/shop", {
+                key_type: "otp",
+                default_user: "shop",
+                cidr_list: "192.0.2.0/24",
+            });
+            await api.ok("PUT", "sys/policies/acl/shop", {
+                policy: 'path "ssh/creds/shop" { capabilities = ["update"] }',
+            });
+            const client = await signIn();
+            const {
+                policies,
+                type,
+                renewable,
+                creation_ttl: ttl,
+            } = await client.ok("GET", "auth/token/lookup-self");
+            assert.deepEqual(
+                [policies, type, renewable, ttl],
+                [["default", "shop"], "service", true, 32 * DAY],
+            );
+            await client.ok("PUT", "auth/token/renew-self", {});
+            await client.ok("POST", "ssh/creds/shop", { ip: "192.0.2.1" });
+            const { keys } = await api.ok("GET", "sys/leases/lookup/ssh/creds/shop?list=true");
+            const lease = { lease_id: `ssh/creds/shop/${String(keys)}` };
+            assert.ok(Number((await api.ok("PUT", "sys/leases/lookup", lease)).ttl) > DAY - 60);
+            // The token may ask. Only this kind of lease has no renewal.
+            const renewal = await client.call("PUT", "sys/leases/renew", { ...lease, increment: DAY });
+            assert.deepEqual([renewal.status, renewal.errors], [400, ["lease is not renewable"]]);
+            await client.ok("PUT", "auth/token/revoke-self", {});
+            assert.equal(await works(client), false);
+        });
+
         if (product !== "OpenBao") return;
+
+        it("admits patterns and pipelines in place of one account, and the manual's command ends their tokens", async () => {
+            const subject = "project_path:example/shop:ref_type:branch:ref:main";
+            const deploy = { subjects: ["project_path:example/shop:*"], claims: { ref_protected: ["true"] } };
+            const ci = {
+                issuer: "https://gitlab.com",
+                publicKeys: [key.pem],
+                mount: "jwt/ci",
+                roles: { shop: { ...deploy, policies: ["shop"] } },
+            };
+            const shop = {
+                namespaces: ["shop", "team-*"],
+                serviceAccount: "*",
+                policies: ["shop"],
+                tokenMaxTtl: "1h",
+            };
+            const workloads = { main: { ...main, roles: { shop, more: SHOP } }, edge: edge(), ci };
+            await stack.up(declare({ workloads }));
+            await stack.up({
+                refresh: true,
+                expectNoChanges: true,
+                outputs: false,
+                ...declare({ workloads }),
+            });
+            assert.match(await readDrift(stack, api), /as deployed/);
+            const tryAccounts = () =>
+                Promise.all(
+                    ["shop:api", "team-a:web", "other:api"].map((account) =>
+                        signsIn("jwt-main", key.signToken(main.issuer, account)),
+                    ),
+                );
+            const tryJob = (claims: object) =>
+                signsIn(
+                    "jwt/ci",
+                    key.signToken(ci.issuer, "", "vault", { sub: subject, ref_protected: "true", ...claims }),
+                );
+            assert.deepEqual(await tryAccounts(), [true, true, false]);
+            assert.deepEqual(
+                [
+                    await tryJob({}),
+                    await tryJob({ ref_protected: "false" }),
+                    await tryJob({ sub: "project_path:other/shop:x" }),
+                ],
+                [true, false, false],
+            );
+            const [narrowed, removed] = [await signIn("team-a:web"), await signIn("shop:api", "more")];
+            assert.equal((await narrowed.ok("GET", "auth/token/lookup-self")).creation_ttl, 3600);
+            const jwt = key.signToken(ci.issuer, "", "vault", { sub: subject, ref_protected: "true" });
+            const job = new VaultApi(
+                vault.server.url,
+                (await api.call("POST", "auth/jwt/ci/login", { role: "shop", jwt })).token,
+            );
+            assert.ok(await works(job));
+
+            await stack.up(declare());
+            assert.match(await readDrift(stack, api), /as deployed/);
+            assert.deepEqual(await tryAccounts(), [true, false, false]);
+            const renews = async (client: VaultApi) =>
+                (await client.call("PUT", "auth/token/renew-self", {})).status === 200;
+            assert.deepEqual(
+                [await works(job), await works(removed), await renews(removed), await renews(narrowed)],
+                [false, true, false, true],
+            );
+            await api.ok("PUT", "sys/leases/revoke-prefix/auth/jwt-main/", { sync: true });
+            assert.deepEqual([await works(removed), await works(narrowed)], [false, false]);
+        });
 
         it("refuses to replace a protected cluster's key, and lets it rotate in two steps", async () => {
             const withKeys = (...keys: string[]) =>

@@ -79,7 +79,7 @@ export function createSigningKey(type: "rsa" | "ec" = "rsa") {
         pem: publicKey.export({ type: "spki", format: "pem" }),
         keySet: JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), alg, use: "sig" }] }),
         /** @param account "namespace:name" */
-        signToken(iss: string, account: string, audience = "vault"): string {
+        signToken(iss: string, account: string, audience = "vault", more = {}): string {
             const now = Math.floor(Date.now() / 1000);
             const claims = {
                 iss,
@@ -88,6 +88,7 @@ export function createSigningKey(type: "rsa" | "ec" = "rsa") {
                 iat: now,
                 nbf: now,
                 exp: now + 600,
+                ...more,
             };
             const text = `${encode({ alg })}.${encode(claims)}`;
             const signature = sign("sha256", Buffer.from(text), {

@@ -23,7 +23,12 @@ const LIMIT = 120_000;
  * "<type> <name> inputs <property>". Nothing here excuses a deleted or renamed resource, and only `replacesNodes` new
  * Vault nodes.
  */
-const INTENDED: readonly IntendedDifference[] = [];
+const INTENDED: readonly IntendedDifference[] = [
+    {
+        path: /^vault:jwt\/authBackendRole:\S+ \S+-role-jwt-\S+ inputs token(Type|NoDefaultPolicy|Ttl|MaxTtl)$/,
+        reason: "Workloads get Vault's ordinary tokens.",
+    },
+];
 
 beforeEach(() => {
     for (const method of ["log", "warn"] as const) jest.spyOn(console, method).mockReturnValue();

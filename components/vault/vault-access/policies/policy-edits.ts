@@ -11,7 +11,7 @@ import type { Context } from "../../../shared/component";
 import { findDependencies } from "../../../shared/output-dependencies";
 import { readRegistered, watchNeighbours } from "../../../shared/state/stack-policies";
 import { listKnown, type PlannedSettings } from "../planned";
-import { normalizePolicies, type AccessSettings } from "../settings";
+import { normalizePolicies, toServiceAccount, type AccessSettings } from "../settings";
 import { POLICY_TYPE } from "./stack-policies";
 
 /** Call it in the component's constructor. Nothing may wait for the comparison: a policy may depend on the component. */
@@ -51,9 +51,17 @@ export function watchPolicyEdits(
 }
 
 function listHolders({ people, clusters }: PlannedSettings) {
-    const roles = clusters.flatMap((cluster) => cluster.roles);
-    return [
-        ...(people?.groups ?? []),
-        ...roles.map((role) => ({ ...role, label: `${role.namespace}/${role.serviceAccount}` })),
-    ].map(({ label, policies }) => ({ label, policies: normalizePolicies(listKnown(policies)) }));
+    const callers = clusters.flatMap(({ label, roles }) =>
+        roles.flatMap(({ role, subjects, policies }) => {
+            const names = listKnown(subjects).map((subject) => toServiceAccount(subject) ?? subject);
+            return (names.length > 0 ? names : [`role ${role}`]).map((name) => ({
+                label: clusters.length > 1 ? `${name} of ${label}` : name,
+                policies,
+            }));
+        }),
+    );
+    return [...(people?.groups ?? []), ...callers].map(({ label, policies }) => ({
+        label,
+        policies: normalizePolicies(listKnown(policies)),
+    }));
 }

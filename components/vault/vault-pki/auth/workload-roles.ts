@@ -13,6 +13,9 @@ export interface PkiWorkloadRole {
     /** The names of the role's policies. */
     readonly policies: pulumi.Output<string[]>;
     readonly boundCidrs?: pulumi.Input<pulumi.Input<string>[]>;
+    /** These clients sign in for each task, and neither renew nor revoke their tokens. */
+    readonly tokenTtl: string;
+    readonly tokenMaxTtl: string;
 }
 
 /** The roles of cert-manager and VaultBackup's jobs. */
@@ -24,6 +27,8 @@ export type PkiWorkloadRoles = {
     /** May compare a restored server with what was saved. Only present with `workloads.backup`. */
     readonly drill: PkiWorkloadRole;
 };
+
+const LIFETIMES = { tokenTtl: "10m", tokenMaxTtl: "10m" };
 
 type RoleName = keyof PkiWorkloadRoles;
 
@@ -48,6 +53,7 @@ export function createWorkloadRoles(
         namespace: certManager.namespace,
         serviceAccount: certManager.serviceAccount,
         policies: createPolicies("sign"),
+        ...LIFETIMES,
         ...networks,
     };
     if (backup === undefined) return { sign };
@@ -57,12 +63,14 @@ export function createWorkloadRoles(
             namespace: backup.namespace,
             serviceAccount: buildServiceAccountName(backup.name, "save"),
             policies: createPolicies("snapshot"),
+            ...LIFETIMES,
             ...networks,
         },
         drill: {
             namespace: backup.namespace,
             serviceAccount: buildServiceAccountName(backup.name, "drill"),
             policies: createPolicies("drill"),
+            ...LIFETIMES,
             boundCidrs: DRILL_CIDRS,
         },
     };

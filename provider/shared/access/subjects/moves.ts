@@ -3,7 +3,7 @@ import { distance } from "fastest-levenshtein";
 import { canonicalJson } from "../../canonical-json";
 import { groupBy } from "../../group-by";
 import type { GateChange } from "../compare";
-import { isHidden, readCondition, type Entry } from "../gate";
+import { isHidden, listWords, readCondition, type Entry } from "../gate";
 import type { Row } from "../result";
 import { identifyCaller } from "../rows";
 import { isPipeline, JOB_CLAIMS, readSubject, SUBJECT_ATTRIBUTES } from "./issuers";
@@ -92,5 +92,10 @@ function toRow(from: Entry, to: Entry, { before, after }: GateChange): Row {
     const shorten = ({ who }: Entry): string =>
         isShared ? who.slice(prefix.length).replace(/^ref:(?=refs\/)/, "") : who;
     const how = `${shorten(from)} → ${shorten(to)}`;
-    return { sign: "~", who: `role ${role}`, how, caller: identifyCaller(from) };
+    // Vault's entries begin with their cluster, and several clusters may have a role of one name.
+    const clusters = new Set(
+        [...before, ...after].map(({ conditions }) => readCondition(conditions.authMount)),
+    );
+    const cluster = clusters.size > 1 ? listWords(from).slice(0, 1) : [];
+    return { sign: "~", who: ["role", role, ...cluster].join(" "), how, caller: identifyCaller(from) };
 }

@@ -38,9 +38,9 @@ const MORE: readonly HandChange[] = [
         row: /- .*shop.*admin/,
     },
     {
-        by: `bao write ${SHOP} role_type=jwt token_no_default_policy=false expiration_leeway=86400`,
+        by: `bao write ${SHOP} role_type=jwt token_no_default_policy=true expiration_leeway=86400`,
         faults: [
-            /false instead of true in token_no_default_policy/,
+            /true instead of false in token_no_default_policy/,
             /86400 instead of 0 in expiration_leeway/,
         ],
     },

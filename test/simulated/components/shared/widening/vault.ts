@@ -200,7 +200,35 @@ const VaultAccess: Sweep = {
             "shop-write",
         ],
         "workloads.*.roles.*.boundCidrs": [withWorkloads(BOUND), {}, "any"],
-        "workloads.*.roles.*.tokenTtl": [{}, withWorkloads({ tokenTtl: "1h" }), "from 10m to 1h"],
+        "workloads.*.roles.*.tokenTtl": [
+            withWorkloads({ tokenTtl: "10m" }),
+            {},
+            "from 10m to Vault's default",
+        ],
+        "workloads.*.roles.*.tokenMaxTtl": [
+            withWorkloads({ tokenMaxTtl: "1h" }),
+            withWorkloads({ tokenMaxTtl: "2h" }),
+            "from 1h to 2h",
+        ],
+        "workloads.*.roles.*.namespaces": [
+            {},
+            withWorkloads({ namespace: undefined, namespaces: ["shop", "team-*"] }),
+            "team-*",
+        ],
+        "workloads.*.roles.*.subjects": [
+            {},
+            withWorkloads({
+                namespace: undefined,
+                serviceAccount: undefined,
+                subjects: ["system:serviceaccount:shop:api", "runner"],
+            }),
+            "runner",
+        ],
+        "workloads.*.roles.*.claims": [
+            withWorkloads({ claims: { node: ["a"] } }),
+            {},
+            "no longer only node a",
+        ],
     },
     cannot: {
         ...CHECK,

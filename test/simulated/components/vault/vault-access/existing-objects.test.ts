@@ -203,7 +203,7 @@ describe("a later update", () => {
 test.each<[object, string[]]>([
     [{ issuer: "https://kubernetes.default.svc.cluster.local" }, ["warn"]],
     [{ issuer: "https://api.example.org:6443" }, ["warn"]],
-    [{ issuer: "https://oidc.example.org" }, ["log"]],
+    [{ issuer: "https://oidc.example.org" }, []],
     [{ issuer: "https://oidc.eks.eu-west-3.amazonaws.com/id/0123" }, []],
     [{ issuer: "https://kubernetes.default.svc", publicKeys: [createKey()] }, []],
 ])("explains anonymous discovery only until it has worked (%#)", async (cluster, levels) => {

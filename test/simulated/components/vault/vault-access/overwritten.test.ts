@@ -23,8 +23,7 @@ const FOUND: Record<string, Record<string, unknown>> = {
         bound_subject: "system:serviceaccount:shop:api",
         bound_audiences: ["vault"],
         token_policies: ["shop"],
-        token_type: "batch",
-        token_no_default_policy: true,
+        token_type: "service",
     },
     [PEOPLE]: {
         user_claim: "sub",
@@ -65,17 +64,54 @@ test("a longer lifetime than the adopted role's is a gain", async () => {
     expect(readTables()).toContain("`oidc.tokenTtl`: changes from 10m to 1h");
 });
 
+test("takes over a role with an older release's tokens, and shows the change", async () => {
+    await preview(
+        program(),
+        serve(SHOP, {
+            token_type: "batch",
+            token_no_default_policy: true,
+            token_ttl: 600,
+            token_max_ttl: 600,
+        }),
+    );
+    expect(readTables()).toMatch(/from 10m to Vault's[^]*from batch tokens to service/);
+});
+
+test("takes over a role with a pattern", async () => {
+    const bound_claims = { sub: "system:serviceaccount:shop:*" };
+    const roles = { shop: { namespace: "shop", serviceAccount: "*", policies: ["shop"] } };
+    const workloads = { main: { ...ACCESS.workloads.main, roles } };
+    await preview(
+        program({ workloads }),
+        serve(SHOP, { bound_subject: "", bound_claims_type: "glob", bound_claims }),
+    );
+    expect(readTables()).not.toContain("Who gets in");
+});
+
+test.each([
+    ["/realm_access/roles", "+ platform"],
+    ["roles", "+ platform"],
+])("a dotted claim admits nobody, so its correction to %s is no lock-out", async (groupsClaim, row) => {
+    const dotted = "realm_access.roles";
+    const vault = serve(PEOPLE, {
+        groups_claim: dotted,
+        bound_claims: { amr: ["mfa"], [dotted]: "platform" },
+    });
+    await preview(program({ oidc: { ...ACCESS.oidc, groupsClaim } }), vault);
+    expect(readTables()).toContain(row);
+});
+
 test("an addition needs no confirmation, and is the only gain", async () => {
     await deploy(program({ groups: { ...ACCESS.groups, ops: { policies: ["ops"] } } }), serve(SHOP, {}));
     expect(readTables().match(/\d+ (gains?|loses?)/g)).toEqual(["1 gains"]);
 });
 
 test.each<[string, string, object, "gains" | "loses"]>([
-    ["web in `serviceAccount`", SHOP, { bound_subject: "system:serviceaccount:shop:web" }, "loses"],
+    ["shop:web in `subjects`", SHOP, { bound_subject: "system:serviceaccount:shop:web" }, "loses"],
     ["other in `audience`", SHOP, { bound_audiences: ["vault", "other"] }, "loses"],
     ["audit in `policies`", SHOP, { token_policies: ["audit", "shop"] }, "loses"],
     ["10.0.0.0/7 in `boundCidrs`", SHOP, { token_bound_cidrs: ["10.0.0.0/7"] }, "gains"],
-    ["node=a in `bound_claims`", SHOP, { bound_claims: { node: "a" } }, "gains"],
+    ["node=a in `claims`", SHOP, { bound_claims: { node: "a" } }, "gains"],
     ["former in `issuer`", "auth/jwt-main/config", { bound_issuer: "former" }, "loses"],
     ["former in `clientId`", "auth/oidc/config", { oidc_client_id: "former" }, "loses"],
     ["ops in `groups`", PEOPLE, { bound_claims: { ...CLAIMS, groups: ["ops", "platform"] } }, "loses"],
