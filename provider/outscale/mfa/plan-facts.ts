@@ -114,6 +114,7 @@ export async function gatherFacts(
     const isNarrowedUnasked = hints.onlyClients === undefined && (plan.stored?.onlyClients ?? null) === null;
     const retired = parseResources(children, "outscale:RetiredApiAccessRule", retiredSchema).parsed;
     const { isWithoutCertificates = false } = hints;
+    const planned = asArray(checked.rules).map(parsePlannedRule);
     const online = live && { ...context, client: live.api };
     return {
         ...plan,
@@ -121,13 +122,7 @@ export async function gatherFacts(
         ownAccess: own ? checkOwnAccess(own, renewed, hasDeclaredRules ? undefined : otherRules, now) : {},
         sessionObstacles: await listSessionObstacles(hints, live?.policy, otherRules, online),
         ownAddress: isWithoutCertificates
-            ? await checkOwnAddress(
-                  "addresses",
-                  asArray(checked.rules).map(parsePlannedRule),
-                  live,
-                  otherRules,
-                  online,
-              )
+            ? await checkOwnAddress("addresses", planned, live, otherRules, online)
             : [],
         modeReview: await reviewPlannedMode(plan, live, online),
         // Without certificates, a trusted session has nothing to waive.

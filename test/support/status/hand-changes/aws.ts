@@ -8,7 +8,7 @@ import { Policy } from "@pulumi/aws/iam/policy";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import { after, before, describe, it } from "mocha";
 import { toExportedState } from "../../../../provider/engine/state/exported-state";
-import { parseStatements } from "../../../../provider/shared/iam/policy";
+import { normalizeLists } from "../../../../provider/shared/iam/policy";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../../sdk/aws";
 import { HsmCluster } from "../../../../sdk/cloudhsm";
 import { startAwsMock, type AwsMock } from "../../../../tools/services/aws/mock";
@@ -194,7 +194,7 @@ async function observe(aws: AwsMock, { KEY: KeyId, SECRET: SecretId, SIGNER, GRO
         isOwnWidened: listElements(versions, "member").some(
             (each) => />true</.test(each) && !each.includes("SendM"),
         ),
-        keyPolicy: parseStatements(pick(await readKey("GetKeyPolicy"), "Policy")),
+        keyPolicy: normalizeLists(JSON.parse(String(pick(await readKey("GetKeyPolicy"), "Policy")))),
         keyState: pick(pick(await readKey("DescribeKey"), "KeyMetadata"), "KeyState"),
         grants: pick(await readKey("ListGrants"), "Grants"),
         secretPolicy: pick(await readSecret("GetResourcePolicy"), "ResourcePolicy"),

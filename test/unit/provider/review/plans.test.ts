@@ -251,7 +251,7 @@ describe("this package's resources", () => {
     });
 
     test("a renamed rule of OUTSCALE only loses the ranges that it drops", () => {
-        const rule = (name, ...ipRanges) =>
+        const rule = (name: string, ...ipRanges: string[]) =>
             declare("pulumi-nodejs:dynamic/outscale:ApiAccessRule", name, { ipRanges });
         const office = rule("office", "192.0.2.0/24", "198.51.100.7");
         expect(listLines([office], [rule("hq", "192.0.2.0/24", "198.51.100.0/24")])).toEqual([]);

@@ -40,7 +40,7 @@ describe("the rule by which Pulumi gets in", () => {
     it("gains nobody by a new name, but for the ranges that it adds", async () => {
         const stack = await openClosed();
         const renamed =
-            (...added) =>
+            (...added: string[]) =>
             () => [
                 rules(undefined)(),
                 new outscale.ApiAccessRule("ci", { ipRanges: ["203.0.113.0/24", ...added] }),
