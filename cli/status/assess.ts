@@ -4,6 +4,8 @@ import type {
     ExportedState,
     StateDetails,
 } from "../../provider/engine/state/exported-state";
+import { parseUrn } from "../../provider/engine/engine-names";
+import { readStoredWarnings } from "../../provider/engine/state/stored-warnings";
 import { findAttached } from "../../provider/aws/access/attached";
 import { closeExpiredServers } from "./expired-servers";
 import { listExpiries } from "./expiries";
@@ -35,7 +37,14 @@ export function assessStack(
     const byParent = groupBy(details.state.resources, ({ parent }) => parent);
     const listChildren = (urn: string) => byParent.get(urn) ?? [];
     const listAttached = findAttached(details.state.resources);
+    const warnings = details.components.flatMap((urn) =>
+        readStoredWarnings(details.outputs.get(urn) ?? {}).map((text) => ({
+            component: parseUrn(urn).name,
+            text,
+        })),
+    );
     return createReport(details.state.stack ?? "(empty)", period, {
+        ...(warnings.length > 0 && { warnings }),
         expiries: listExpiries(components, period),
         gates: owners.flatMap((owner) =>
             owner.gates.map((gate) => reportGate(owner, gate, { listChildren, listAttached }, period.now)),
@@ -88,7 +97,7 @@ function prepareDetails(details: StateDetails, liveFindings: readonly Finding[])
 export function createReport(
     stack: string,
     { now, until }: Period,
-    parts: Pick<StackReport, "expiries" | "gates" | "otherAccess" | "findings">,
+    parts: Pick<StackReport, "expiries" | "gates" | "otherAccess" | "findings" | "warnings">,
 ): StackReport {
     const state = findWorstState([...parts.expiries, ...parts.findings]);
     return { stack, state, at: now.toISOString(), until: until.toISOString(), ...parts };

@@ -78,6 +78,10 @@ function formatUrgentSections(report: StackReport, details: boolean): readonly L
         withHeading("Unknown:", formatFindings(report, "unknown")),
         withHeading("Beside the program, and no fault:", formatLists(report, "additions")),
         withHeading("Not checked:", formatLists(report, "unchecked")),
+        withHeading(
+            "Warnings about the program:",
+            (report.warnings ?? []).flatMap(({ component, text }) => formatItem(component, text)),
+        ),
     ];
 }
 

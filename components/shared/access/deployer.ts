@@ -6,7 +6,7 @@ import { takesAway } from "../../../provider/shared/access/compare";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
 import { passesUnconfirmed, type ReviewRequest } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { warn } from "../warn";
+import { warnNow } from "../warn";
 import type { Baseline } from "./attempt";
 
 export type Answer = Pick<Deployer, "current" | "sessionName" | "isUnknown" | "isUnanswered">;
@@ -63,7 +63,7 @@ export async function findDeployers(
     ).catch((error: unknown): Answer | undefined => {
         if (error instanceof PortcullisError) throw error;
         if (isAtRisk && !hasTestingMocks())
-            warn(
+            warnNow(
                 `${lookup.source} has failed, so it is not known whether this change locks out whoever runs it. Check the provider's credentials.`,
                 parent,
             );

@@ -219,7 +219,7 @@ export function refuseSwaps(
         const change = { deployed: [], planned: [], protect: [], removals, allowLockout, now: new Date() };
         const { refusal, results } = reviewAccess({ ...change, isPartial: isPartial || isUndecided });
         if (refusal !== undefined) throw refusal;
-        for (const result of results) report(result, parent);
+        for (const result of results) report(result, parent, { isChange: true });
     });
 }
 

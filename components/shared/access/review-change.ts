@@ -80,10 +80,17 @@ export async function reviewChange(
     // A role's remaining policy is only a denial, or replaces one that had more. The role's policies have waited for this.
     if (refusal !== undefined) throw refusal;
     const reportAll = (results: readonly AccessResult[], unknown: readonly string[]): void => {
-        for (const result of results) report(result, parent);
+        for (const result of results) report(result, parent, { isChange: true });
         report({ title: nameComponent(context.kind, context.name), unknown }, parent);
         reportGains(context, settings);
-        report({ warnings: planned.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
+        // A verdict reads these, so only what is deployed, and not what was printed, makes one old.
+        const [old, found] = [change.deployed, planned].map((gates) =>
+            gates.flatMap((gate) => declaration.findWarning?.(gate) ?? []),
+        );
+        report(
+            { warnings: found?.filter(({ text }) => !old?.some((each) => each.text === text)) ?? [] },
+            parent,
+        );
     };
     const print: Review["print"] = (undone = [], unseen = [], isIdle = false) => {
         const { recorded = [] } = stored;

@@ -12,7 +12,7 @@ import { resolvePlanned } from "../arguments/planned-values";
 import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";
 import { readLastOutputs } from "../state/read-state";
-import { warn } from "../warn";
+import { warnNow } from "../warn";
 import { listClaims, type Claim } from "./claims";
 import { findConflict, formatObject, type LiveObject } from "./conflicts";
 import { listObjects, type Listing } from "./kubectl";
@@ -159,14 +159,14 @@ async function inspectClaim(component: pulumi.Resource, cluster: Cluster, claim:
     if ("problem" in found) {
         const overwrites = claim.writer === "provider" ? cluster.upserts : claim.writer !== "helm";
         if (overwrites)
-            warn(
+            warnNow(
                 `If a ${formatObject(claim)} exists already, it will be overwritten. Its existence cannot be checked, because ${found.problem}. Correct that, or make sure that the name is free.`,
                 component,
             );
         return [];
     }
     const conflicts = found.objects.flatMap((live) => findConflict(claim, live, cluster.upserts) ?? []);
-    for (const { isRefused, message } of conflicts) if (!isRefused) warn(message, component);
+    for (const { isRefused, message } of conflicts) if (!isRefused) warnNow(message, component);
     return conflicts.filter(({ isRefused }) => isRefused).map(({ message }) => message);
 }
 

@@ -54,7 +54,7 @@ export function withPolicyCheck(
             isPartial: true,
         });
         if (refusal) await guard(() => Promise.reject(refusal));
-        for (const result of results) report(result, parent);
+        for (const result of results) report(result, parent, { isChange: true });
         return id;
     };
 }

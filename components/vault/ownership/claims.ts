@@ -4,7 +4,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { groupBy } from "../../../provider/shared/group-by";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/arguments/plain-values";
-import { warn } from "../../shared/warn";
+import { warnNow } from "../../shared/warn";
 import { decideOwnership, type Claimant, type Found, type Ownership } from "./decision";
 
 /** An object that the update would write, redirect or delete. */
@@ -54,7 +54,10 @@ export async function checkClaims<Each extends Claim>(
                 problem: `${failure}\nSo ${kind} has not written them.`,
                 remedy,
             });
-        warn(`${failure}\nThe update repeats the lookup, and stops if it fails again. ${remedy}`, component);
+        warnNow(
+            `${failure}\nThe update repeats the lookup, and stops if it fails again. ${remedy}`,
+            component,
+        );
     }
     return decided.filter(({ ownership }) => ownership.status === "ours").map(({ claim }) => claim);
 }

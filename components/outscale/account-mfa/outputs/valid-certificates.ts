@@ -12,7 +12,7 @@ import type { ValidCertificate } from "../../../../provider/pki/valid-certificat
 import { MAX_NAMES } from "../../../../provider/shared/access/table";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { warn } from "../../../shared/warn";
+import { warnNow } from "../../../shared/warn";
 import type { RawSavedOutputs } from "./saved-outputs";
 import type { Setup } from "../setup";
 
@@ -50,7 +50,7 @@ export function listValidCertificates(
             known === undefined || pulumi.runtime.isDryRun() ? [] : subtractCertificates(list, known);
         if (unlisted.length > 0) {
             const names = joinNamesTruncated([...new Set(unlisted.map(({ holder }) => holder))], MAX_NAMES);
-            warn(
+            warnNow(
                 `AccountMfa: there are new certificates for ${names}. Run a full \`pulumi up\`, which says how to hand them out, and by when.`,
                 parent,
             );

@@ -9,7 +9,7 @@ import { policyDocument } from "../../../shared/iam/policies";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import { nameArgument, nameProperty, quoteArgument } from "../../../../provider/shared/text/naming";
 import type { DeployedContext } from "../../../shared/labels";
-import { warn } from "../../../shared/warn";
+import { warn, warnNow } from "../../../shared/warn";
 import type { RevocationArgs } from "../args";
 
 const aws = createAwsLoader(
@@ -41,7 +41,7 @@ async function assertPolicyKept(
     const found: { readonly policy?: string } | undefined = await ignoreNotFound(lookup);
     if (found === undefined) {
         const message = `${nameProperty("revocation.adopt")}: The bucket ${bucket} has no policy, so it may belong to someone else. The update makes its .crl files public, and replaces its Block Public Access settings. If others use it, give another ${nameArgument("revocation.bucketName")}.`;
-        warn(message, parent);
+        warnNow(message, parent);
     }
     // The answer is empty in a preview in which the provider's configuration is unknown.
     if (found?.policy === undefined) return;

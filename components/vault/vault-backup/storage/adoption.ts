@@ -6,7 +6,7 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { Context } from "../../../shared/component";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
-import { warn } from "../../../shared/warn";
+import { warnNow } from "../../../shared/warn";
 import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";
@@ -102,7 +102,7 @@ export function createBackupIdFinder(
         const problem = findForeignPolicyProblem(bucketName, policy);
         if (problem !== undefined) refuse(problem);
         if (child.name === `${bucket.prefix}-bucket`)
-            warn(
+            warnNow(
                 `adopt: The lifecycle rules and other settings of the bucket ${bucketName} will be replaced with those that the program declares. If you have added rules by hand, which a preview cannot see, save them first with \`aws s3api get-bucket-lifecycle-configuration\`.`,
                 parent,
             );

@@ -11,7 +11,7 @@ import {
 } from "../../../shared/iam/policies";
 import { createRolePolicy } from "../../../shared/iam/role";
 import { withMockFallback } from "../../../shared/mock-fallback";
-import { warn } from "../../../shared/warn";
+import { warnNow } from "../../../shared/warn";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
@@ -103,7 +103,7 @@ async function resolveRetention(
     // To CloudWatch Logs, 0 means forever.
     if (typeof deployed !== "number" || (deployed !== 0 && deployed <= days)) return days;
     if (retention === undefined) return deployed;
-    warn(
+    warnNow(
         `VaultCluster: ${nameArgument("audit.retention")} is shorter than before. CloudWatch Logs will delete all entries older than ${retention} for good, so export those that you need first.`,
         parent,
     );

@@ -8,7 +8,7 @@ import { explainLaunchFailure, type LaunchQuery } from "../../../../provider/vau
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { ArnScope } from "../../../shared/iam/policies";
 import { connectAsProviderOf } from "../../../aws/connect-provider";
-import { inform, warn } from "../../../shared/warn";
+import { inform, warnNow } from "../../../shared/warn";
 import type { ClusterContext } from "../context";
 import type { ClusterPlan } from "../plan";
 import { getCapacityTimeout } from "../resources/group";
@@ -103,7 +103,7 @@ async function awaitLaunch(
         (error: unknown) => {
             // A role that only ever creates clusters may lack the right to list instances.
             if (!(error instanceof PortcullisError) || error.code !== "InvalidConfiguration") throw error;
-            warn(
+            warnNow(
                 `Could not check that the nodes of ${options.clusterName} have started. ${error.remedy}`,
                 parent,
             );

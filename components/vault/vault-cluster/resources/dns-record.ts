@@ -8,7 +8,7 @@ import { normalizeHostName } from "../../../kubernetes/api/names";
 import { ignoreNotFound } from "../../../shared/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withMockFallback } from "../../../shared/mock-fallback";
-import { warn } from "../../../shared/warn";
+import { warn, warnNow } from "../../../shared/warn";
 import { withTransform, type TransformOptions } from "../../vault-pki/transforms";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
@@ -100,7 +100,7 @@ async function warnIfRecordIsDropped(
         protection.protect === true &&
             `To delete it, first deploy with ${quoteArgument("deletionProtection", "false")} and the former ${quoteArgument("privateZoneId")} and ${quoteArgument("serverName")}.`,
     ];
-    warn(advice.filter((sentence) => sentence !== false).join(" "), parent);
+    warnNow(advice.filter((sentence) => sentence !== false).join(" "), parent);
 }
 
 /** Returns the zone's name, or undefined in a preview in which the provider's configuration is unknown. */
@@ -197,7 +197,7 @@ async function mayBeTakenOver({ parent, readChildren }: ClusterContext): Promise
         () =>
             "cannot be read, so a destroy will leave it. Allow route53:ListResourceRecordSets, and run `pulumi up` again",
     );
-    if (problem !== undefined) warn(`VaultCluster: the DNS record of ${name} ${problem}.`, parent);
+    if (problem !== undefined) warnNow(`VaultCluster: the DNS record of ${name} ${problem}.`, parent);
     return problem !== undefined;
 }
 

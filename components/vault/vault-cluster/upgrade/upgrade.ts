@@ -1,7 +1,7 @@
 /** Plans a Vault cluster's upgrade from the nodes that run on AWS, and how many nodes the deployment waits for. */
 import type * as pulumi from "@pulumi/pulumi";
 import { getMocks } from "../../../../provider/engine/classes/internals";
-import { warn } from "../../../shared/warn";
+import { warnNow } from "../../../shared/warn";
 import type { ClusterPlan } from "../plan";
 import { partitionInstances } from "../aws-lookups";
 import type { ExistingCluster } from "../existing-cluster";
@@ -50,11 +50,11 @@ export async function planUpgrade(
         history.rollout !== undefined && formatRelease(history.rollout) === formatRelease(rollout);
     if (observed !== undefined && nodeCount > 1 && (isSameRelease || !allowsRollingUpgrades)) {
         const warning = describeOutdated(clusterName, observed, allowsRollingUpgrades);
-        if (warning !== undefined) warn(warning, parent);
+        if (warning !== undefined) warnNow(warning, parent);
     }
     const isChanged = history.rollout !== undefined && !isSameRelease;
     if (nodeCount === 1 && isChanged && !lacksNodes && (observed?.current.length ?? 0) === 0) {
-        warn(
+        warnNow(
             `The node of ${clusterName} keeps its image, binary and settings: replacing the only node would lose the data. To get the new ones, destroy the cluster and deploy it again.`,
             parent,
         );
