@@ -95,7 +95,7 @@ export interface StackReport {
     /** The ways in beside the gates, such as recovery shares. They affect neither `state` nor the metrics. */
     readonly otherAccess: readonly AccessReport[];
     readonly findings: readonly Finding[];
-    /** What the components' last updates have warned of about the program, if anything. It does not affect `state`. */
+    /** What the components' last updates have noted or warned of about the program, if anything. It does not affect `state`. */
     readonly warnings?: readonly Pick<Finding, "component" | "text">[];
 }
 

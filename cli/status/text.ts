@@ -79,8 +79,10 @@ function formatUrgentSections(report: StackReport, details: boolean): readonly L
         withHeading("Beside the program, and no fault:", formatLists(report, "additions")),
         withHeading("Not checked:", formatLists(report, "unchecked")),
         withHeading(
-            "Warnings about the program:",
-            (report.warnings ?? []).flatMap(({ component, text }) => formatItem(component, text)),
+            "Notes and warnings about the program:",
+            (report.warnings ?? []).flatMap(({ component, text }) =>
+                text.split("\n").flatMap((line, index) => formatItem(index === 0 ? component : "", line)),
+            ),
         ),
     ];
 }

@@ -15,7 +15,7 @@ import type { DeploymentReader } from "./state/last-deployment";
 import { parseUrn } from "../../provider/engine/engine-names";
 
 /** The context in which a component compares its arguments with its last deployment. */
-export interface DeployedContext extends Omit<DeploymentReader, "readRenamed"> {
+export interface DeployedContext extends Omit<DeploymentReader, "readRenamed" | "readOutputs"> {
     /** The component's class, such as "HsmCluster". */
     readonly kind: string;
     readonly name: string;

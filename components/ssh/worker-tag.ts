@@ -8,7 +8,7 @@ import { readCondition } from "../../provider/shared/access/gate";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedContext } from "../shared/labels";
 import type { DeployedChild } from "../shared/state/find-deployment";
-import { warn } from "../shared/warn";
+import { warnNow } from "../shared/warn";
 import { parseJsonOutput, readDeployedRollouts } from "./access";
 import { nameArgument } from "../../provider/shared/text/naming";
 import { refuseArgument } from "../shared/guard";
@@ -70,7 +70,7 @@ export function warnOfUnusedTag(
     result.apply(async (text) => {
         const tag = parseJsonOutput(unusedTagSchema, text)?.unusedTag;
         if (tag === undefined || readDeployedRollouts(await readChildren()).length > 0) return;
-        warn(
+        warnNow(
             `No machine has the tag ${tag.key}=${tag.value}, so nobody can log in yet. Give the workers that tag, which needs no further update. Or set ${nameArgument("workerTag")} to a tag that only this stack's machines have.`,
             parent,
         );

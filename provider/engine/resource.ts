@@ -46,7 +46,7 @@ export interface CheckResult<Inputs> {
     readonly declaredInputs?: object;
     /** Lines to print in a preview or a deployment. */
     readonly note?: Message | readonly Message[] | undefined;
-    /** A warning to print once in a run, however many resources return it. */
+    /** A warning about the inputs. It is printed if they have changed, and once however many resources return it. */
     readonly warning?: Message | undefined;
 }
 

@@ -181,7 +181,8 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const isRefused = type.token !== "shared:Refusal" || givenInputs[HINTS_INPUT] === true;
             if (failures.length > 0 && isRefused) markRefusal();
             if (note !== undefined) log(note);
-            if (warning !== undefined && !declared.warnings.has(canonicalJson(warning))) {
+            const isNew = warning !== undefined && !isUnchanged({ ...inputs, ...secretFlags }, lastInputs);
+            if (isNew && !declared.warnings.has(canonicalJson(warning))) {
                 declared.warnings.add(canonicalJson(warning));
                 log(typeof warning === "string" ? toWarnings([warning]) : warning);
             }
@@ -313,9 +314,12 @@ async function runChecks<Inputs extends object, State extends Inputs, Client>(
     const inputsWithDefaults = onMachine.applyDefaults?.(programInputs, lastInputs, config) ?? programInputs;
     const result = type.check(inputsWithDefaults, now, lastInputs);
     const { inputs, failures } = result;
-    const isUnchanged = !hasUnknown(inputs) && canonicalJson(inputs) === canonicalJson(lastInputs);
-    if (failures.length > 0 || isUnchanged) return result;
+    if (failures.length > 0 || isUnchanged(inputs, lastInputs)) return result;
     return { ...result, failures: await onMachine.findFailures(inputs) };
+}
+
+function isUnchanged(inputs: object, lastInputs: Props): boolean {
+    return !hasUnknown(inputs) && canonicalJson(inputs) === canonicalJson(lastInputs);
 }
 
 /**

@@ -18,7 +18,7 @@ import { checkClusterInputs } from "./inputs";
 import { planCluster, type ClusterStage, type ClusterPlan } from "./plan";
 import { createClusterSchema } from "./schema";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { inform, warn } from "../../shared/warn";
+import { inform, warn, warnNow } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
@@ -61,7 +61,7 @@ export class HsmCluster extends GateComponent {
         super({ type: "portcullis:index:HsmCluster", services: { aws: lookUpInAws } }, name, opts);
         const now = new Date();
         const settings = this.parseArgs(args, createClusterSchema(name, now, args));
-        const plan = planCluster(name, settings, now);
+        const plan = planCluster(name, settings);
         for (const warning of plan.warnings) warn(warning, this);
         const { stage, signed } = plan;
         const { backupRetentionDays: retentionDays } = settings;
@@ -121,7 +121,7 @@ export class HsmCluster extends GateComponent {
         this.certificateRequest = liveCluster.apply((live) => live.clusterCertificates[0]?.clusterCsr ?? "");
         this.nextStep = pulumi.all([clusterState, firstHsm.ipAddress]).apply(([awsState, address]) => {
             const step = describeNextStep({ state: awsState, stage, address });
-            if (step !== undefined) inform(step, this);
+            if (step !== undefined) inform(step, this, { isStanding: true });
             return step ?? "";
         });
         const location = pulumi.output({ clusterId, region });
@@ -179,7 +179,7 @@ export class HsmCluster extends GateComponent {
             installedCertificate: emptyToUndefined(certificates?.clusterCertificate),
         });
         throwIfFailures("HsmCluster", name, failures);
-        for (const warning of warnings) if (!plan.warnings.includes(warning)) warn(warning, this);
+        for (const warning of warnings) warnNow(warning, this);
         return live.clusterState;
     }
 }

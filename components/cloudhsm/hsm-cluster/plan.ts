@@ -2,7 +2,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SignedCluster, SignedClusterArgs } from "./args";
 import { checkChainLengthForKms, parseAuthorityChain } from "./authority-chain";
-import { validateClusterCertificates } from "./certificates";
 import { defaultKeyStoreName, type ClusterSettings } from "./schema";
 import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 import { spellArgument } from "../../../provider/shared/text/naming";
@@ -21,7 +20,7 @@ export interface ClusterPlan {
     readonly warnings: readonly string[];
 }
 
-export function planCluster(name: string, settings: ClusterSettings, now: Date): ClusterPlan {
+export function planCluster(name: string, settings: ClusterSettings): ClusterPlan {
     const { subnetIds, activated, customKeyStore } = settings;
     // The schema requires `hsmCount` if the list is an output.
     const { hsmCount = Array.isArray(subnetIds) ? subnetIds.length : 0 } = settings;
@@ -34,11 +33,6 @@ export function planCluster(name: string, settings: ClusterSettings, now: Date):
         signed,
         warnings: [
             ...(hsmCount === 1 ? [singleHsmWarning] : []),
-            // The warnings about an output come later, when it is compared with the live cluster.
-            ...(typeof signed?.cluster === "string"
-                ? validateClusterCertificates({ ...signed, cluster: signed.cluster }, { now, activated })
-                      .warnings
-                : []),
             ...(activated || signed === undefined ? [] : checkChainLengthForKms(signed.authority)),
         ],
     };

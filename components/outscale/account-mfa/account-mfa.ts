@@ -120,7 +120,7 @@ export class AccountMfa extends Component {
         this.otherRules = finalProof.otherRules;
         warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
         warnAboutSettings(this);
-        warnAboutOperator(setup, savedOutputs);
+        warnAboutOperator(setup);
         reportCredentialChanges(setup, context.readChildren, savedOutputs);
         // The secret outputs are not registered: the children's states already contain them.
         const { authorityPems, ruleIds, otherRules, validCertificates } = this;

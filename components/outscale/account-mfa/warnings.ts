@@ -7,7 +7,7 @@ import { collectSettingsWarnings } from "../../../provider/outscale/settings";
 import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { warn } from "../../shared/warn";
+import { warn, warnNow } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import type { AccountMfaArgs } from "./args";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";
@@ -24,19 +24,14 @@ export function warnAboutSettings(component: pulumi.Resource): void {
         hasTestingMocks() || component.getProvider("portcullis:index:AccountMfa") !== undefined;
     // An inline program sees neither the environment nor the folder of its providers.
     if (hasOwnSettings || isInlineProgram()) return;
-    for (const message of collectSettingsWarnings(readStackSetting)) warn(message, component);
+    for (const message of collectSettingsWarnings(readStackSetting)) warnNow(message, component);
 }
 
-/** Warns in a first preview if no rule names the operator. Later, its certificate exists, and the plan checks that. */
-export function warnAboutOperator(
-    { operator: { refusedName }, parent }: Setup,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
-): void {
-    if (refusedName === undefined || !pulumi.runtime.isDryRun()) return;
+/** Warns if no rule names the operator. */
+export function warnAboutOperator({ operator: { refusedName }, parent }: Setup): void {
+    if (refusedName === undefined) return;
     const message = `Pulumi would present the certificate of "${refusedName}", which no rule admits. Add its common name to a rule's ${nameArgument("cns")}, or \`pulumi up\` only works from an address that needs no certificate.`;
-    pulumi.output(savedOutputs.then((outputs) => outputs === undefined)).apply((isNew) => {
-        if (isNew) warn(message, parent);
-    });
+    warn(message, parent);
 }
 
 /** Warns about API access rules that the program does not manage, except those in `knownRules`. */
@@ -70,7 +65,7 @@ export function trackActiveKeys({ accessKeys }: AccountSettings): pulumi.Output<
 }
 
 /**
- * Warns in previews if a client keeps its own key, as on a card, while an accepted authority's key is or was in the
+ * Warns if a client keeps its own key, as on a card, while an accepted authority's key is or was in the
  * stack. Such an authority stays exposed after its key has moved to a file, because earlier states keep the key.
  * @returns the exposed authorities, to save for the next run: generations by number, others by key identifier
  */
@@ -89,7 +84,7 @@ export function trackExposedAuthorities(
         .filter(({ privateKeyPem }) => privateKeyPem === undefined)
         .map(({ name }) => name);
     const warnHolders = (problem: string, remedy: string): void => {
-        if (holders.length === 0 || !pulumi.runtime.isDryRun()) return;
+        if (holders.length === 0) return;
         const risk = `can issue a certificate for ${joinNamesTruncated(holders, 5)}, without their smart card or key`;
         warn(`${problem} ${risk}. ${remedy} See ${locatePage("docs/start/outscale-production.md")}.`, parent);
     };

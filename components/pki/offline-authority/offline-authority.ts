@@ -22,7 +22,7 @@ import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issua
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
-import { inform, warn } from "../../shared/warn";
+import { inform, warn, warnNow } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
 import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
@@ -71,7 +71,8 @@ export class OfflineAuthority extends Component {
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
         const deployed = this.createChildContext(args);
         const stillSigned = checkStillSigned(deployed, "signed", args).then(() => {
-            if (this.stage === "requests") inform(formatSigningSteps(args, certificates, handIn), this);
+            if (this.stage === "requests")
+                inform(formatSigningSteps(args, certificates, handIn), this, { isStanding: true });
         });
         const trust = parseDeclaredTrust(args, certificates);
         registerTrust({
@@ -162,8 +163,12 @@ export class OfflineAuthority extends Component {
     private normaliseSigned(signed: SignedArgs): SignedArgs {
         const result = checkSignedArgs(signed);
         const expired = result.problems.filter(({ isExpired }) => isExpired === true);
-        for (const { property, problem, remedy } of [...expired, ...result.warnings]) {
-            warn(`${spellArgument(property)}: ${problem} ${remedy}`, this);
+        for (const finding of [...expired, ...result.warnings]) {
+            const { property, problem, remedy } = finding;
+            (expired.includes(finding) ? warnNow : warn)(
+                `${spellArgument(property)}: ${problem} ${remedy}`,
+                this,
+            );
         }
         const { intermediate = "", root = "" } = result.certificates;
         const exhausted = findExhaustedAuthority(
@@ -182,6 +187,7 @@ export class OfflineAuthority extends Component {
             inform(
                 `${spellArgument("permittedDnsDomains")} is not applied: @pulumi/tls does not support name constraints.`,
                 this,
+                { isStanding: true },
             );
         return createDevelopmentHierarchy(name, args, {
             parent: this,

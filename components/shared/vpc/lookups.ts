@@ -39,7 +39,6 @@ interface Vpc {
 export class NetworkReader {
     readonly #failures = new Map<Topic, string>();
     readonly #subnetRanges = new Map<string, Promise<AddressRange>>();
-    #isUnknown = false;
 
     constructor(
         private readonly aws: ReturnType<typeof createAwsLoader>,
@@ -57,9 +56,8 @@ export class NetworkReader {
             vpcId === undefined
                 ? undefined
                 : await this.#attempt("the VPC's ranges", () => this.#readVpc(vpcId));
-        this.#isUnknown = found === undefined && this.#failures.size === 0;
-        if (subnetIds === undefined || vpcId === undefined || this.#isUnknown)
-            return { isUnknown: this.#isUnknown };
+        const isUnknown = found === undefined && this.#failures.size === 0;
+        if (subnetIds === undefined || vpcId === undefined || isUnknown) return { isUnknown };
         const vpc = { vpcId, isShared: found?.isShared === true };
         const tables = await this.#attempt("the subnets' routes", () => this.#readTables(vpc, subnetIds));
         const needsEndpoints = isEgressLimited || tables?.every(hasWayOut) === false;
@@ -76,10 +74,6 @@ export class NetworkReader {
 
     /** Says what `read` could not find out. */
     listWarnings(): string[] {
-        if (this.#isUnknown)
-            return [
-                "The subnets' egress is not checked yet, because the preview does not know the network. `pulumi up` checks it.",
-            ];
         const isDenied = (topic: Topic): boolean =>
             /AccessDenied|UnauthorizedOperation/.test(this.#failures.get(topic) ?? "");
         const topics = [...this.#failures.keys()].sort();

@@ -67,7 +67,7 @@ export function checkKeyOptions(
         isSecret,
         now,
     }: { readonly isDeployed: boolean; readonly isSecret: boolean; readonly now: Date },
-): readonly string[] {
+): Readonly<Record<"lockouts" | "doubts", readonly string[]>> {
     const { problems, warnings, expiresAt, unknownNames, cancelled } = parseKeyOptions(keyOptions);
     const hasExpired = expiresAt !== undefined && Date.parse(expiresAt) <= now.getTime();
     const hide = (texts: readonly string[], summary = ""): readonly string[] =>
@@ -81,12 +81,13 @@ export function checkKeyOptions(
         reasons.push(...hide([order]).map((text) => `This would lock out some clients: ${text}`));
     const failures = reasons.map((reason) => ({ property: "keyOptions", reason }));
     if (!isDeployed) throwIfFailures("SshKeyRotation", name, failures);
-    const unknown = (isDeployed ? [] : unknownNames).map(
+    const unknown = unknownNames.map(
         (option) =>
             `"${option}" is not a known option. If the workers' sshd does not know it either, it rejects the key.`,
     );
     const doubts = hide([...warnings, ...unknown], "sshd may reject or ignore some of the options. ");
-    return [...reasons, ...doubts].map((warning) => `${spellArgument("keyOptions")}: ${warning}`);
+    const format = (warning: string): string => `${spellArgument("keyOptions")}: ${warning}`;
+    return { lockouts: reasons.map(format), doubts: doubts.map(format) };
 }
 
 export function parseKeyOptions(keyOptions: string): KeyOptions {

@@ -6,7 +6,7 @@ import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/docu
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/guard";
 import { getArnScope } from "../../shared/iam/arn-scope";
-import { warn } from "../../shared/warn";
+import { warn, warnNow } from "../../shared/warn";
 import { subscribeToInstances } from "../instance-events";
 import {
     createFunctionPrerequisites,
@@ -75,8 +75,13 @@ export class SshKeyRotation extends GateComponent {
             const { all: text, hasSecrets: isSecret } = await resolvePlanned(keyOptions);
             if (text === UNKNOWN) return;
             const isDeployed = hasDeployedOptions(await context.readChildren(), text);
-            for (const warning of checkKeyOptions(name, text, { isDeployed, isSecret, now: new Date() }))
-                warn(warning, this);
+            const { lockouts, doubts } = checkKeyOptions(name, text, {
+                isDeployed,
+                isSecret,
+                now: new Date(),
+            });
+            for (const warning of lockouts) warnNow(warning, this);
+            for (const warning of doubts) warn(warning, this);
         });
         const deployedKeys = context.readChildren().then(findDeployedKeys);
         const arnScope = getArnScope(aws, this);

@@ -91,6 +91,7 @@ export class DevelopmentVault extends Component {
         inform(
             `For development only: the keys of the root CA and of the administrator are in the state, and one node has the only copy of the data. To sign in, run the output ${quoteArgument("environment")} in your shell, then \`bao login -method=cert\`.`,
             this,
+            { isStanding: true },
         );
 
         this.url = cluster.url;

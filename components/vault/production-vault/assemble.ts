@@ -89,7 +89,7 @@ export function declareParts(context: Context, args: ProductionSettings, folder:
         return { authority, cluster };
     }
 
-    for (const step of listRenewalSteps(folder)) inform(step, parent);
+    for (const step of listRenewalSteps(folder)) inform(step, parent, { isStanding: true });
     const signIn = buildSignIn(folder, roots, guard);
     const { initialization, provider, providerAddress } = asPart("initialization", () =>
         initializeVault(

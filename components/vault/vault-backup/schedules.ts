@@ -4,7 +4,6 @@ import { parseDuration, tryParseDuration } from "../../../provider/shared/durati
 import { checkedText, durationBetween } from "../../shared/arguments/fields";
 import type { Refuse } from "../../shared/arguments/rules";
 
-const MIN_GAP_MS = 600_000;
 /** The prune job's timeout is fixed, because the job only lists and deletes objects. */
 export const PRUNE_TIMEOUT_MS = 1_800_000;
 /** The default alert threshold is the longest normal gap between successes, plus this margin. */
@@ -14,12 +13,6 @@ export const scheduleField = checkedText((schedule) => {
     if (getCronIntervals(schedule) !== undefined) return undefined;
     return `Invalid schedule ${JSON.stringify(schedule.slice(0, 80))}, or one that never runs. Use five fields (minute, hour, day, month and weekday), for example "17 1 * * *". The time zone is UTC.`;
 });
-
-export function findScheduleWarning(schedule: string): string | undefined {
-    const gapMs = getCronIntervals(schedule)?.shortest ?? Infinity;
-    if (gapMs >= MIN_GAP_MS) return undefined;
-    return `Runs are only ${gapMs / 60_000} min apart, and each reads or lists everything. Leave at least 10 minutes between them.`;
-}
 
 export function timeoutField(defaultTimeout: string) {
     const reason = `Give a duration from "1m" to "1d", for example "${defaultTimeout}".`;

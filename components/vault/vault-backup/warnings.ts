@@ -1,13 +1,11 @@
 /** Warns of VaultBackup's arguments that work, but are unwise. */
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
-import { findImageWarning } from "../../kubernetes/api/image";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
-import { drillImageWarning } from "./jobs/drill-server";
-import { findAlertAgeWarning, findScheduleWarning, PRUNE_TIMEOUT_MS } from "./schedules";
+import { findAlertAgeWarning, PRUNE_TIMEOUT_MS } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
@@ -25,25 +23,18 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     };
     warnAboutBundle(component, "vault.caBundle", args.vault.caBundle);
     warnAboutBundle(component, "existingBucket.caBundle", args.existingBucket?.caBundle);
-    check("image", args.image, findImageWarning);
-    check("schedule", schedule, findScheduleWarning);
-    check("retention.schedule", retention.schedule, findScheduleWarning);
     check("alerts.maxAge", alerts?.maxAge, (age) =>
         findAlertAgeWarning(age, schedule, parseDuration(args.timeout)),
     );
     check("alerts.maxPruneAge", alerts?.maxPruneAge, (age) =>
         findAlertAgeWarning(age, retention.schedule, PRUNE_TIMEOUT_MS),
     );
-    check("copyTo.schedule", copyTo?.schedule, findScheduleWarning);
     check("copyTo.region", copyTo?.region, (copyRegion) =>
         copyRegion === region && copyTo?.kmsKeyArn === undefined
             ? `A copy in the same region and account would be lost with the snapshots. Give another region, or the ${spellArgument("bucketName")} and ${spellArgument("kmsKeyArn")} of a bucket in another account.`
             : undefined,
     );
     if (drill === undefined) return;
-    check("drill.image", drill.image, findImageWarning);
-    check("drill.image", drill.image, drillImageWarning);
-    check("drill.schedule", drill.schedule, findScheduleWarning);
     check("alerts.maxDrillAge", alerts?.maxDrillAge, (age) =>
         findAlertAgeWarning(age, drill.schedule, parseDuration(drill.timeout)),
     );

@@ -26,7 +26,7 @@ import {
     type Network,
 } from "../../shared/vpc/network";
 import { isOutside, lacksPath, listRouteWarnings } from "../../shared/vpc/routes";
-import { warn, warnNow } from "../../shared/warn";
+import { warn } from "../../shared/warn";
 import { locateDownload } from "../download-hosts";
 import { sendsAuditLog } from "./audit/schema";
 import { aws } from "./aws";
@@ -120,12 +120,7 @@ export async function checkReachability(
             ...listRouteWarnings(network, others, "nodes"),
             ...listSourceWarnings(network, sources),
         ];
-        for (const text of reader.listWarnings()) warnNow(text, parent);
-        if (!cidrs)
-            warnNow(
-                `${nameArgument("egressCidrs")} is not checked yet, because the preview does not know it. \`pulumi up\` checks it before it changes the cluster.`,
-                parent,
-            );
+        for (const text of reader.listWarnings()) warn(text, parent);
         for (const text of warnings) warn(isUnfinished ? text + UNFINISHED_NOTE : text, parent);
         throwIfFailures("VaultCluster", name, losesLog ? [...failures, describeLostLog()] : failures);
     });

@@ -17,7 +17,7 @@ export interface AppRoleArgs {
     boundCidrs: pulumi.Input<pulumi.Input<string>[]>;
     /** The role's name. Default: "cert-manager", "snapshot" or "drill". */
     name?: string;
-    /** How long a token is valid, "1m" to "32d", with a warning above "1h". It cannot be renewed. Default: "10m". */
+    /** How long a token is valid, "1m" to "32d". It cannot be renewed. Default: "10m". */
     tokenTtl?: string;
     /**
      * How long a secret id is valid, at most "3650d". A secret id cannot be renewed. To prevent an outage, replace it
@@ -25,7 +25,7 @@ export interface AppRoleArgs {
      * existing auth mount's maximum lease. Default: the secret id never expires.
      */
     secretIdTtl?: string;
-    /** How long the token that unwraps the secret id is valid, "1m" to "32d", with a warning above "7d". Default: "24h". */
+    /** How long the token that unwraps the secret id is valid, "1m" to "32d". Default: "24h". */
     wrappingTtl?: string;
     /**
      * A whole-number counter. Raise it by one to get a new wrapped secret id. That destroys the one before last, or is
@@ -155,7 +155,7 @@ export interface VaultPkiArgs extends LockoutArgs {
     /** Name of the PKI role. Default: "server". */
     role?: string;
     /**
-     * How long a leaf is valid, "1h" to "3650d", with a warning above "397d". Signing stops this long before the issuer
+     * How long a leaf is valid, "1h" to "3650d". Signing stops this long before the issuer
      * expires. Default: "90d".
      */
     leafLifetime?: string;

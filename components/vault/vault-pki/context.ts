@@ -24,8 +24,8 @@ export interface PkiContext {
     readonly secretIds: Record<string, Promise<SecretIds | undefined>>;
     /** Runs asynchronous work, and fails the Pulumi run if the work throws. */
     readonly guard: Guard;
-    /** Logs a warning, prefixed with the component's name. */
-    readonly warn: (message: string) => void;
+    /** Logs a warning, prefixed with the component's name. With `isNow`, it is what `warnNow` is for. */
+    readonly warn: (message: string, options?: { readonly isNow?: boolean }) => void;
 }
 
 /** Options that keep a resource in Vault when the stack is destroyed. */

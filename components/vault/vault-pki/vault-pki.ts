@@ -27,7 +27,7 @@ import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-rol
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { listUnwiseSettings } from "./warnings";
-import { inform, warn } from "../../shared/warn";
+import { inform, warn, warnNow } from "../../shared/warn";
 import { lookUpInVault } from "../ownership/look-up-grants";
 import { GateComponent } from "../../shared/access/gate-component";
 import { pkiSchema } from "./schema";
@@ -107,12 +107,13 @@ export class VaultPki extends GateComponent {
         const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
         const stillSigned = checkStillSigned(deployed, "certificates", parsed).then(() => {
-            if (this.stage === "requests") inform(`${name}: ${formatSigningStep(handIn)}`, this);
+            if (this.stage === "requests")
+                inform(`${name}: ${formatSigningStep(handIn)}`, this, { isStanding: true });
         });
         const chainCheck = issuer && checkNewChain(this, deployed, issuer);
         const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
-        const warnWithName = (message: string): void => {
-            warn(`${name}: ${message}`, this);
+        const warnWithName = (message: string, { isNow = false } = {}): void => {
+            (isNow ? warnNow : warn)(`${name}: ${message}`, this);
         };
         for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
         const plan = checks.then(() =>

@@ -37,6 +37,8 @@ export interface OwnAccess {
     /** The certificate with which to test the rules: the first that a planned rule for certificates may admit. */
     readonly probe?: ClientCertificate;
     readonly warning?: Warning;
+    /** Whether time may have caused the warning, so that an unchanged plan prints it too. Default: false. */
+    readonly isExpiry?: boolean;
     readonly failure?: CheckFailure;
 }
 
@@ -94,13 +96,15 @@ export function checkOwnAccess(
     const problem = describeProblem(configured, now);
     if (probe !== undefined || mayBeRenewed) {
         const text = `${problem} This update tries the stack's newest certificate for the same key. Afterwards, replace the configured certificate with that one, from the output ${nameArgument("certificates")}.`;
-        return { ...(probe && { probe }), warning: { text } };
+        return { ...(probe && { probe }), warning: { text }, isExpiry: true };
     }
     // The change that closes the account is checked in its turn.
     if (asArray(plan.stays).includes(EVERYBODY)) return {};
     const others = otherRules?.map((rule) => toAccessRule(rule));
     if (others === undefined || mayAdmit([...rules, ...others], configured)) {
         return {
+            isExpiry:
+                configured !== undefined && readValidityPeriod(configured.certificatePem).notAfter < now,
             warning: {
                 text: `${problem} Once the account requires certificates, Pulumi only works where another rule admits it, such as from ${nameArgument("backupIpRanges")}. To deploy from elsewhere, ${SET_CERTIFICATE}. On a new stack, set ${nameArgument("keepDefaultRule", "true")} until you have these files. ${GUIDE}`,
             },

@@ -151,7 +151,9 @@ async function checkPlan(
     runState.ownCertificate = probe ?? runState.ownCertificate;
     const declaredInputs = { ...plan.checked, ...(probe && { clientCertificates: [probe] }) };
     const note = reportPlan(facts, listRuleIds(run), context);
-    return { inputs: buildStoredInputs(facts, secrets, context), failures, declaredInputs, note };
+    const { warning: own, isExpiry = false } = facts.ownAccess;
+    const warning = own && !isExpiry && !context.declared.isDeployment ? { warnings: [own] } : undefined;
+    return { inputs: buildStoredInputs(facts, secrets, context), failures, declaredInputs, note, warning };
 }
 
 /** Returns the warnings and notes. The whole table follows the final proof, which an update may not reach. */
@@ -163,7 +165,9 @@ function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: Api
         ? [formatAdditions(facts, ruleIds)]
         : [
               formatEmptyProtectNote(checked, oldInputs),
-              ownAccess.warning && { warnings: [ownAccess.warning] },
+              ownAccess.isExpiry === true && ownAccess.warning
+                  ? { warnings: [ownAccess.warning] }
+                  : undefined,
           ];
     return [
         toWarnings(warnAboutUnprotected(facts)),

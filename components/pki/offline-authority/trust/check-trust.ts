@@ -4,7 +4,7 @@ import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument, nameProperty } from "../../../../provider/shared/text/naming";
 import type { DeployedContext } from "../../../shared/labels";
-import { inform, warn } from "../../../shared/warn";
+import { inform, warn, warnNow } from "../../../shared/warn";
 import { listRegisteredTrust } from "../../stack-trust";
 import type { DeclaredTrust } from "./declared-trust";
 import { planHistory, type DeployedTrust } from "./deployed-trust";
@@ -25,7 +25,7 @@ export function checkTrust(
     return guard(() => {
         const now = new Date();
         const others = listRegisteredTrust().filter((other) => other.lists !== declared.lists);
-        const { lists, failures, warnings } = checkLists(declared, deployed, now);
+        const { lists, failures, warnings, dateWarnings } = checkLists(declared, deployed, now);
         throwIfFailures(kind, name, [...failures, ...findConflicts(lists, others)]);
         const outages = findOutages({ declared, lists, deployed });
         const refusals = outages
@@ -35,13 +35,14 @@ export function checkTrust(
                 reason: `${problem} ${remedy} If you mean it, add "${token}" to ${nameArgument("allowOutage")}.`,
             }));
         throwIfFailures(kind, name, refusals);
+        for (const warning of dateWarnings) warnNow(warning, component);
         for (const warning of warnings) warn(warning, component);
         for (const { message } of listRootWarnings(parseBundle(declared.otherRoots), now, {
             isForAnyClient: true,
         }))
             warn(`${nameProperty("trustedRoots")}: ${message}`, component);
         for (const { property, problem, remedy, isDeployed = false } of outages)
-            warn(
+            (isDeployed ? warn : warnNow)(
                 `${nameProperty(property)}: ${problem} ${isDeployed ? remedy : `${nameArgument("allowOutage")} confirms this.`}`,
                 component,
             );

@@ -28,6 +28,7 @@ export interface CheckedLists {
     readonly lists: readonly AddressedList[];
     readonly failures: readonly CheckFailure[];
     readonly warnings: readonly string[];
+    readonly dateWarnings: readonly string[];
 }
 
 export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now: Date): CheckedLists {
@@ -67,11 +68,8 @@ export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now
     return {
         lists,
         failures,
-        warnings: [
-            ...expiryWarnings,
-            ...findCoverageWarnings(declared, lists),
-            ...findBackdatedLists(lists, deployed),
-        ],
+        warnings: findCoverageWarnings(declared, lists),
+        dateWarnings: [...expiryWarnings, ...findBackdatedLists(lists, deployed)],
     };
 }
 

@@ -1,6 +1,5 @@
 /** Checks the server image and the seal plugin of VaultBackup's drill (test restore). */
 import { isOlderThan, parseReleaseLine } from "../../../../provider/vault/nodes/release-lines";
-import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Returns the product and version, if the image is named like the official ones. */
@@ -8,12 +7,6 @@ function parseImageRelease(image: string) {
     const [, name, version] = /(?:^|\/)(openbao|vault)(?:-[a-z-]+)?:v?(\d+\.\d+(?:\.\d+)?)/.exec(image) ?? [];
     if (version === undefined) return undefined;
     return { product: name === "vault" ? "vault" : "openbao", version } as const;
-}
-
-/** Returns a warning if the image's release is newer than the tested ones. */
-export function drillImageWarning(image: string): string | undefined {
-    const release = parseImageRelease(image);
-    return release && untestedVersionWarning(release.product, release.version);
 }
 
 export function findSealPluginProblem(image: string, hasPlugin: boolean): string | undefined {

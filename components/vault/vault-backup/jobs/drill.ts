@@ -1,10 +1,8 @@
 /** Builds the CronJob, seal configuration and NetworkPolicy of VaultBackup's drill (test restore). */
-import { coversRange, parseRange } from "../../../../provider/shared/ranges";
+import { parseRange } from "../../../../provider/shared/ranges";
 import { findObstacle } from "../../../shared/vpc/egress";
-import { EVERY_ADDRESS } from "../../../shared/vpc/network";
 import { locateDownload } from "../../download-hosts";
 import type * as pulumi from "@pulumi/pulumi";
-import { locatePage } from "../../../../provider/shared/manual";
 import { buildLoginMount, type ResolvedAuth } from "./auth";
 import {
     buildConfigMapMount,
@@ -158,15 +156,4 @@ export function getPluginEgressWarning(
     return obstacle?.isCertain === true
         ? `Within ${spellArgument("drill.egressCidrs")}, the drill cannot download ${spellArgument("drill.sealPlugin.url")} directly. ${obstacle.text}`
         : undefined;
-}
-
-/** Returns a warning if the drill's NetworkPolicy may keep the restored server from the issuer's keys. */
-export function getIssuerEgressWarning(
-    { egressCidrs }: Pick<ResolvedDrill, "egressCidrs">,
-    discoveryUrl: string | undefined,
-): string | undefined {
-    if (discoveryUrl === undefined || egressCidrs === undefined) return undefined;
-    if (egressCidrs.includes("::/0") || coversRange(egressCidrs.map(parseRange), EVERY_ADDRESS))
-        return undefined;
-    return `${spellArgument("drill.egressCidrs")} must include the addresses of the cluster's token issuer, because the restored server fetches its keys to verify the drill's token. If it cannot, see "The drill" in ${locatePage("docs/reference/vault-backup.md")}.`;
 }

@@ -16,7 +16,6 @@ import {
     buildDrillNetworkPolicy,
     SEAL_FILE,
     formatKmsSealBlock,
-    getIssuerEgressWarning,
     getPluginEgressWarning,
 } from "./drill";
 import type { RolePurpose, Identity } from "../storage/identity";
@@ -125,8 +124,6 @@ export class Workloads {
         const { name, pushMetrics, usesPodIdentity } = settings;
         const s3Endpoint = this.args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
         const policy = gate({ discoveryUrl, s3Endpoint, egressCidrs, pushMetrics }).apply((egress) => {
-            const warning = getIssuerEgressWarning(egress, egress.discoveryUrl);
-            if (warning !== undefined) warn(warning, context.parent);
             return buildDrillNetworkPolicy(
                 { ...egress, name, usesPodIdentity },
                 egress,

@@ -184,5 +184,7 @@ async function reportNewerImages(search: Search, image: GetAmiResult): Promise<v
         current === undefined
             ? `The cluster keeps its image, ${image.name} (${image.id}). To move to Canonical's Ubuntu`
             : `Canonical has a newer image than the cluster's Ubuntu ${current.ubuntu}, serial ${current.serial}. To move to it`;
-    inform(`${status}, set ${[...new Set(newerArguments)].join(" or ")}.`, search.context.parent);
+    inform(`${status}, set ${[...new Set(newerArguments)].join(" or ")}.`, search.context.parent, {
+        isStanding: true,
+    });
 }

@@ -197,7 +197,7 @@ async function mayBeTakenOver({ parent, readChildren }: ClusterContext): Promise
         () =>
             "cannot be read, so a destroy will leave it. Allow route53:ListResourceRecordSets, and run `pulumi up` again",
     );
-    if (problem !== undefined) warnNow(`VaultCluster: the DNS record of ${name} ${problem}.`, parent);
+    if (problem !== undefined) warn(`VaultCluster: the DNS record of ${name} ${problem}.`, parent);
     return problem !== undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Plans a Vault cluster's upgrade from the nodes that run on AWS, and how many nodes the deployment waits for. */
 import type * as pulumi from "@pulumi/pulumi";
 import { getMocks } from "../../../../provider/engine/classes/internals";
-import { warnNow } from "../../../shared/warn";
+import { warn, warnNow } from "../../../shared/warn";
 import type { ClusterPlan } from "../plan";
 import { partitionInstances } from "../aws-lookups";
 import type { ExistingCluster } from "../existing-cluster";
@@ -50,7 +50,7 @@ export async function planUpgrade(
         history.rollout !== undefined && formatRelease(history.rollout) === formatRelease(rollout);
     if (observed !== undefined && nodeCount > 1 && (isSameRelease || !allowsRollingUpgrades)) {
         const warning = describeOutdated(clusterName, observed, allowsRollingUpgrades);
-        if (warning !== undefined) warnNow(warning, parent);
+        if (warning !== undefined) (allowsRollingUpgrades ? warnNow : warn)(warning, parent);
     }
     const isChanged = history.rollout !== undefined && !isSameRelease;
     if (nodeCount === 1 && isChanged && !lacksNodes && (observed?.current.length ?? 0) === 0) {

@@ -38,7 +38,7 @@ export function withSecretIdExpiry(
     secretIdEnd.apply((expiry) => {
         const warning =
             expiry === undefined ? undefined : getExpiryWarning(new Date(expiry), settings, new Date());
-        if (warning !== undefined) warn(`${nameProperty(property)}: ${warning}`);
+        if (warning !== undefined) warn(`${nameProperty(property)}: ${warning}`, { isNow: true });
     });
     return { ...access, secretIdEnd };
 }

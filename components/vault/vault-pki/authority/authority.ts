@@ -46,6 +46,7 @@ export function createAuthority(
     const { Mount, pkisecret } = loadVault();
     const { mount: mountPath, leafLifetime } = settings;
     const retention = { retainOnDelete: settings.keepOnDestroy };
+    for (const warning of validatedIssuer?.expiries ?? []) warn(warning, { isNow: true });
     for (const warning of validatedIssuer?.warnings ?? []) warn(warning);
     const description = settings.organization + AUTHORITY_DESCRIPTION;
     const mount = chain.create(
@@ -117,6 +118,7 @@ function describeDevelopmentIssuer(certificates: ReturnType<SignIssuer>): pulumi
         name: canRunProviders() ? deriveIssuerName(issuer) : "issuer",
         signsLists: true,
         warnings: [],
+        expiries: [],
     }));
 }
 

@@ -28,6 +28,8 @@ export interface ValidatedIssuer {
     readonly signsLists: boolean;
     /** Warnings to show the user. */
     readonly warnings: readonly string[];
+    /** The warnings that time causes. */
+    readonly expiries: readonly string[];
 }
 
 /**
@@ -65,18 +67,22 @@ export function validateIssuer(
             "Give the certificates of the CAs between the two.",
         );
     const isRootReported = isDeclaredRoot(parseCertificate(root));
-    const warnings = [...result.problems, ...result.warnings]
-        .filter(({ tier }) => tier !== "root" || !isRootReported)
-        .map(({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`);
+    const format = (findings: typeof result.warnings) =>
+        findings
+            .filter(({ tier }) => tier !== "root" || !isRootReported)
+            .map(({ property, problem, remedy }) => `${property}: ${problem} ${remedy}`);
     return {
         certificate: issuer,
         parents: { intermediate, root },
         name: deriveIssuerName(issuer),
         signsLists: certificate.keyUsage?.has(KEY_USAGE_BIT.cRLSign) === true,
         warnings: [
-            ...warnings,
+            ...format(result.warnings),
             ...listJavaWarnings(issuer, findCertificateBlocks(intermediate + root)),
             ...listRevocationWarnings(certificate, intermediate),
+        ],
+        expiries: [
+            ...format(result.problems),
             ...listExpiryWarnings(certificate.notAfter, settings.leafLifetime, now),
         ],
     };

@@ -148,6 +148,7 @@ async function lookUpChains(
         if (storedIssuers.length > 0 && chains[validated.name] === undefined)
             warn(
                 `The mount "${backend}" lacks a certificate of ${nameArgument("signed")}, for example after a restore. Import the certificates again: run \`pulumi up ${importUrns.map((urn) => `--replace ${shellQuote(urn)}`).join(" ")}\`.`,
+                { isNow: true },
             );
         return { digest, chains };
     } catch (error) {

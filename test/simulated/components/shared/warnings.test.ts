@@ -7,6 +7,8 @@ import { inform, report, warn, warnNow } from "../../../../components/shared/war
 import { COMPONENTS } from "../../../../provider/catalogue";
 import { readStoredWarnings } from "../../../../provider/engine/state/stored-warnings";
 import { toWarnings } from "../../../../provider/shared/access/result";
+import { AccountMfa } from "../../../../sdk";
+import { deploy } from "../../../../sdk/testing";
 import { recordDiagnostics } from "../../../../sdk/testing/diagnostics";
 import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
 import { withOutputs } from "../../../support/shared/ordinary/positions";
@@ -39,6 +41,8 @@ function createStack(defaults: RunOptions = {}) {
 
 type Check = (work: () => Promise<void>) => unknown;
 
+class Child extends pulumi.CustomResource {}
+
 class Speaker extends Component {
     constructor(
         name: string,
@@ -54,7 +58,7 @@ class Speaker extends Component {
 const saying =
     (...texts: string[]) =>
     () =>
-        new Speaker("one", (self) => texts.map((text) => warn(text, self)));
+        new Speaker("one", (self) => { for (const text of texts) warn(text, self); });
 const PREVIEW = { isPreview: true };
 
 describe("a warning about the program", () => {
@@ -73,13 +77,13 @@ describe("a warning about the program", () => {
         const { run, listStored } = createStack();
         const program = () =>
             new Speaker("one", (self, check) => {
-                const child = new pulumi.CustomResource(
+                const child = new Child(
                     "test:index:Child",
                     "one-child",
                     {},
                     { parent: self },
                 );
-                child.id.apply(() => warn("output", self));
+                child.id.apply(() => { warn("output", self); });
                 check(async () => {
                     await new Promise((resolve) => setTimeout(resolve, 200));
                     warn("check", self);
@@ -92,9 +96,9 @@ describe("a warning about the program", () => {
 
     test("stays with a renamed component, and with the inner one of two", async () => {
         const { run } = createStack();
-        const nest = (self: Speaker) => new Speaker("inner", (inner) => warn("a", inner), { parent: self });
+        const nest = (self: Speaker) => new Speaker("inner", (inner) => { warn("a", inner); }, { parent: self });
         expect(await run(() => new Speaker("one", nest))).toEqual(["a"]);
-        const both = (self: Speaker) => [warn("a", self), nest(self)];
+        const both = (self: Speaker) => { warn("a", self); nest(self); };
         expect(await run(() => new Speaker("one", both))).toEqual(["a"]);
         expect(await run(() => new Speaker("two", both, { aliases: [{ name: "one" }] }))).toEqual([]);
     });
@@ -127,21 +131,40 @@ describe("a warning about the program", () => {
     });
 });
 
-/** Arguments that make each component's first program warn. */
-const UNWISE: Readonly<Record<string, Bag>> = {};
+/** Arguments that make each component's first program warn, or print a note. Others are given `retainOnDelete`. */
+const UNWISE: Readonly<Record<string, Bag>> = {
+    DevelopmentVault: {},
+    GatewayTls: { certificates: { unused: { dnsNames: ["unused.example.org"] } }, routes: {}, listeners: [{ name: "shop", hostname: "shop.example.org" }] },
+    HsmCluster: { hsmCount: 1 },
+    OfflineAuthority: {},
+    ProductionVault: {},
+    SshCertificates: { extensions: ["permit-ptty"] },
+    SshKeyRotation: { keyOptions: "restrict,no-such-option" },
+    VaultBackup: { alerts: { maxAge: "10m" } },
+    VaultCluster: { binary: { version: "2.99.0", sha256: "ab".repeat(32) } },
+    VaultPki: { domains: ["com"] },
+};
 
 describe("an unchanged program", () => {
+    test("of AccountMfa prints nothing, and neither do its providers", async () => {
+        const program = () => new AccountMfa("account", { clients: { ada: { keyAlgorithm: "EC-P256" } } }, { retainOnDelete: true }).urn;
+        const [stack, first] = await recordDiagnostics(() => deploy(program));
+        expect(first.warnings).not.toEqual([]);
+        const [, second] = await recordDiagnostics(() => stack.update(program));
+        expect([await stack.preview(program), second]).toMatchObject([{ warnings: [], messages: [] }, { warnings: [], messages: [] }]);
+    }, 120_000);
+
     let subjects: Readonly<Record<string, Subject>>;
     beforeAll(async () => void (subjects = await createSubjects()));
 
-    test.each(Object.keys(COMPONENTS))(
+    test.each([...COMPONENTS.keys()].filter((kind) => kind !== "AccountMfa"))(
         "of %s prints nothing",
         async (kind) => {
             const { programs = [], options } = subjects[kind] ?? {};
             const unwise = { ...programs[0], ...UNWISE[kind] };
             for (const args of [unwise, ...programs.slice(1)]) {
                 const { run, listStored } = createStack({ ...options, isMocked: false });
-                const program = () => new (classOf(kind))("example", withOutputs(args) as Bag, {});
+                const program = () => new (classOf(kind))("example", withOutputs(args) as Bag, { retainOnDelete: args === unwise && !(kind in UNWISE) });
                 await run(program);
                 if (args === unwise && kind in UNWISE) expect(listStored()).not.toEqual([]);
                 expect([...(await run(program, PREVIEW)), ...(await run(program))]).toEqual([]);

@@ -3,7 +3,6 @@ import { expect, jest, test } from "@jest/globals";
 import { findObstacle } from "../../../../components/shared/vpc/egress";
 import { locateDownload } from "../../../../components/vault/download-hosts";
 import {
-    getIssuerEgressWarning,
     getPluginEgressWarning,
 } from "../../../../components/vault/vault-backup/jobs/drill";
 import { parseRange } from "../../../../provider/shared/ranges";
@@ -36,14 +35,11 @@ test.each([
     expect(results).toEqual([expected]);
 });
 
-test.each([getPluginEgressWarning, getIssuerEgressWarning])(
-    "a drill's %p takes split ranges as open",
-    (getWarning) => {
-        const url = "https://github.com/plugin";
-        expect(getWarning({ egressCidrs: [VPC] }, url)).toContain("drill.egressCidrs");
-        expect(getWarning({ egressCidrs: ["0.0.0.0/1", "128.0.0.0/1"] }, url)).toBeUndefined();
-    },
-);
+test("a drill's plugin is within split ranges", () => {
+    const url = "https://github.com/plugin";
+    expect(getPluginEgressWarning({ egressCidrs: [VPC] }, url)).toContain("drill.egressCidrs");
+    expect(getPluginEgressWarning({ egressCidrs: ["0.0.0.0/1", "128.0.0.0/1"] }, url)).toBeUndefined();
+});
 
 test("VaultBackup warns of a seal plugin outside the drill's ranges", async () => {
     const sealPlugin = { url: "https://github.com/plugin", sha256: "a1".repeat(32) };

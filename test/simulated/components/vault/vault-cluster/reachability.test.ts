@@ -59,7 +59,7 @@ const program = (changes: Changes) => () =>
     new VaultCluster("vault", { ...clusterArgs(tls), audit: { enabled: false }, ...changes });
 async function listWarnings(run: () => Promise<Diagnostics>): Promise<string[]> {
     const { warnings } = await run();
-    return warnings.filter((text) => /assumeReachable|not checked, because|not checked yet/.test(text));
+    return warnings.filter((text) => /assumeReachable|not checked, because/.test(text));
 }
 const previewWarnings = (changes: Changes, lookups?: Lookups) =>
     listWarnings(() => preview(program(changes), { mocks: script(lookups).mocks }));
@@ -319,9 +319,7 @@ describe("a network in the same program", () => {
             program({ ...LIMITED, vpcId, subnets })();
         };
         const { mocks } = script();
-        expect(await listWarnings(() => preview(declare, { mocks }))).toEqual([
-            expect.stringContaining("not checked yet"),
-        ]);
+        expect(await listWarnings(() => preview(declare, { mocks }))).toEqual([]);
         expect(
             await listWarnings(async () => (await recordDiagnostics(() => deploy(declare, { mocks })))[1]),
         ).toEqual([expect.stringContaining("still creating the network")]);

@@ -15,7 +15,7 @@ const store = { password: pulumi.output("Kmsuser0123456789") };
 function plan(changes: Partial<HsmClusterArgs> = {}, name = "keys") {
     const [args, now] = [{ ...LEAST, ...changes }, new Date()];
     const owner = { kind: "HsmCluster", name, guard: () => new Promise<never>(() => undefined) };
-    return planCluster(name, parseArgs(owner, args, createClusterSchema(name, now, args)), now);
+    return planCluster(name, parseArgs(owner, args, createClusterSchema(name, now, args)));
 }
 
 test("there is an HSM for each subnet, and one alone is warned of", () => {

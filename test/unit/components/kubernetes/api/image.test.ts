@@ -1,10 +1,12 @@
-/** Names of container images: which say what will run. */
+/** Names of container images. */
 import { expect, test } from "@jest/globals";
-import { findImageProblem, findImageWarning } from "../../../../../components/kubernetes/api/image";
+import { findImageProblem } from "../../../../../components/kubernetes/api/image";
 
 const DIGEST = `sha256:${"0a".repeat(32)}`;
 
 test.each([
+    "node",
+    "registry.example.org:5000/node",
     "node:22-slim",
     "docker.io/library/node:22.22.0-bookworm-slim",
     `node@${DIGEST}`,
@@ -12,14 +14,6 @@ test.each([
     `node:latest@${DIGEST}`,
 ])("%s is taken", (image) => {
     expect(findImageProblem(image)).toBeUndefined();
-    expect(findImageWarning(image)).toBeUndefined();
-});
-
-test.each(["node", "node:latest", "registry.example.org:5000/node"])("%s says nothing for sure", (image) => {
-    expect(findImageProblem(image)).toBeUndefined();
-    expect(findImageWarning(image)).toBe(
-        'The image behind this name can change at any time. Use a tag other than "latest", or a digest.',
-    );
 });
 
 test.each(["", "Node:22", "node:", "node@sha256:12", "https://docker.io/node:22", "node:22 "])(

@@ -33,12 +33,6 @@ test("warns of each unwise argument", async () => {
             "alerts.maxDrillAge: Up to 3.1 h can pass",
             "alerts.maxPruneAge: Up to 0.6 h can pass",
             "copyTo.region: A copy in the same region and account",
-            "copyTo.schedule: Runs are only 5 min apart",
-            "drill.image: The image behind this name can change",
-            "drill.schedule: Runs are only 5 min apart",
-            "image: The image behind this name can change",
-            "retention.schedule: Runs are only 1 min apart",
-            "schedule: Runs are only 6 min apart",
         ].map((text) => expect.stringContaining(text)),
     );
 });

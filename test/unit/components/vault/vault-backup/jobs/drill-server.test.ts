@@ -2,7 +2,6 @@
 import { describe, expect, test } from "@jest/globals";
 import type { DrillArgs } from "../../../../../../components/vault/vault-backup/args";
 import { buildDrillJobSpec } from "../../../../../../components/vault/vault-backup/jobs/drill";
-import { drillImageWarning } from "../../../../../../components/vault/vault-backup/jobs/drill-server";
 import { buildObjectNames } from "../../../../../../components/vault/vault-backup/jobs/names";
 import { buildSaveJobSpec } from "../../../../../../components/vault/vault-backup/jobs/save-and-prune";
 import {
@@ -44,11 +43,6 @@ describe("the seal's plugin", () => {
         const found = refusals(backup(ANY_CA, { drill: { ...DRILL, ...changes } }));
         expect(found.map((line) => line.split(":")[0]).sort()).toEqual(properties);
     });
-});
-
-test("an image newer than the tested releases gets a warning", () => {
-    expect(drillImageWarning(image)).toBeUndefined();
-    expect(drillImageWarning("hashicorp/vault:2.1.0")).toMatch(/^Vault 2\.1\.0 is newer than 2\.0/);
 });
 
 test("the jobs get the plugin and the namespace", () => {
