@@ -14,7 +14,7 @@ import { simulate, type RunOptions, type State } from "../../../support/shared/o
 import { withOutputs } from "../../../support/shared/ordinary/positions";
 import { classOf } from "../../../unit/components/shared/declare";
 import type { Bag } from "../../../unit/components/shared/programs";
-import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
+import { material, removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
 import { createSubjects, type Subject } from "./ordinary-subjects";
 
 beforeAll(() => {
@@ -58,7 +58,10 @@ class Speaker extends Component {
 const saying =
     (...texts: string[]) =>
     () =>
-        new Speaker("one", (self) => { for (const text of texts) warn(text, self); });
+        new Speaker("one", (self) => {
+            for (const text of texts) warn(text, self);
+        });
+const EC = { keyAlgorithm: "EC-P256" } as const;
 const PREVIEW = { isPreview: true };
 
 describe("a warning about the program", () => {
@@ -77,13 +80,10 @@ describe("a warning about the program", () => {
         const { run, listStored } = createStack();
         const program = () =>
             new Speaker("one", (self, check) => {
-                const child = new Child(
-                    "test:index:Child",
-                    "one-child",
-                    {},
-                    { parent: self },
-                );
-                child.id.apply(() => { warn("output", self); });
+                const child = new Child("test:index:Child", "one-child", {}, { parent: self });
+                child.id.apply(() => {
+                    warn("output", self);
+                });
                 check(async () => {
                     await new Promise((resolve) => setTimeout(resolve, 200));
                     warn("check", self);
@@ -96,9 +96,19 @@ describe("a warning about the program", () => {
 
     test("stays with a renamed component, and with the inner one of two", async () => {
         const { run } = createStack();
-        const nest = (self: Speaker) => new Speaker("inner", (inner) => { warn("a", inner); }, { parent: self });
+        const nest = (self: Speaker) =>
+            new Speaker(
+                "inner",
+                (inner) => {
+                    warn("a", inner);
+                },
+                { parent: self },
+            );
         expect(await run(() => new Speaker("one", nest))).toEqual(["a"]);
-        const both = (self: Speaker) => { warn("a", self); nest(self); };
+        const both = (self: Speaker) => {
+            warn("a", self);
+            nest(self);
+        };
         expect(await run(() => new Speaker("one", both))).toEqual(["a"]);
         expect(await run(() => new Speaker("two", both, { aliases: [{ name: "one" }] }))).toEqual([]);
     });
@@ -134,24 +144,38 @@ describe("a warning about the program", () => {
 /** Arguments that make each component's first program warn, or print a note. Others are given `retainOnDelete`. */
 const UNWISE: Readonly<Record<string, Bag>> = {
     DevelopmentVault: {},
-    GatewayTls: { certificates: { unused: { dnsNames: ["unused.example.org"] } }, routes: {}, listeners: [{ name: "shop", hostname: "shop.example.org" }] },
+    GatewayTls: {
+        listeners: [{ name: "all", hostname: "*.example.org", tls: { certificateRefs: [{ name: "all" }] } }],
+        certificates: { all: { dnsNames: ["shop.example.org"] } },
+        routes: {},
+    },
     HsmCluster: { hsmCount: 1 },
     OfflineAuthority: {},
     ProductionVault: {},
     SshCertificates: { extensions: ["permit-ptty"] },
     SshKeyRotation: { keyOptions: "restrict,no-such-option" },
-    VaultBackup: { alerts: { maxAge: "10m" } },
-    VaultCluster: { binary: { version: "2.99.0", sha256: "ab".repeat(32) } },
+    VaultBackup: { copyTo: { region: "eu-west-3" } },
+    VaultCluster: {
+        binary: { url: "https://programs.s3.eu-west-3.amazonaws.com/bao.tar.gz", sha256: "ab".repeat(32) },
+    },
     VaultPki: { domains: ["com"] },
 };
 
 describe("an unchanged program", () => {
     test("of AccountMfa prints nothing, and neither do its providers", async () => {
-        const program = () => new AccountMfa("account", { clients: { ada: { keyAlgorithm: "EC-P256" } } }, { retainOnDelete: true }).urn;
+        const { csr } = material();
+        const program = () =>
+            new AccountMfa("account", {
+                clients: { ada: EC, bob: { csrPem: csr } },
+                authority: EC,
+            }).urn;
         const [stack, first] = await recordDiagnostics(() => deploy(program));
         expect(first.warnings).not.toEqual([]);
         const [, second] = await recordDiagnostics(() => stack.update(program));
-        expect([await stack.preview(program), second]).toMatchObject([{ warnings: [], messages: [] }, { warnings: [], messages: [] }]);
+        expect([await stack.preview(program), second]).toMatchObject([
+            { warnings: [], messages: [] },
+            { warnings: [], messages: [] },
+        ]);
     }, 120_000);
 
     let subjects: Readonly<Record<string, Subject>>;
@@ -164,7 +188,10 @@ describe("an unchanged program", () => {
             const unwise = { ...programs[0], ...UNWISE[kind] };
             for (const args of [unwise, ...programs.slice(1)]) {
                 const { run, listStored } = createStack({ ...options, isMocked: false });
-                const program = () => new (classOf(kind))("example", withOutputs(args) as Bag, { retainOnDelete: args === unwise && !(kind in UNWISE) });
+                const program = () =>
+                    new (classOf(kind))("example", withOutputs(args) as Bag, {
+                        retainOnDelete: args === unwise && !(kind in UNWISE),
+                    });
                 await run(program);
                 if (args === unwise && kind in UNWISE) expect(listStored()).not.toEqual([]);
                 expect([...(await run(program, PREVIEW)), ...(await run(program))]).toEqual([]);

@@ -2,9 +2,7 @@
 import { expect, jest, test } from "@jest/globals";
 import { findObstacle } from "../../../../components/shared/vpc/egress";
 import { locateDownload } from "../../../../components/vault/download-hosts";
-import {
-    getPluginEgressWarning,
-} from "../../../../components/vault/vault-backup/jobs/drill";
+import { getPluginEgressWarning } from "../../../../components/vault/vault-backup/jobs/drill";
 import { parseRange } from "../../../../provider/shared/ranges";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { backup, DRILL } from "../../../support/vault/snapshot/backup-arguments";
