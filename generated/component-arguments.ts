@@ -721,9 +721,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
         },
         allowedListeners: { plain: true },
         issuer: {
-            required: true,
             plain: true,
-            remedy: `Set it to one of the issuers of CertIssuers, or to { ${spellArgument("name")}, ${spellArgument("kind")} }.`,
             kind: "object",
             of: {
                 name: {
@@ -780,13 +778,9 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         remedy: 'Set it to a name for the listener as a plain string, such as "https".',
                         kind: "text",
                     },
-                    hostname: {
-                        required: true,
-                        remedy: 'Set it to the host name that clients ask for, such as "shop.example.org".',
-                        kind: "text",
-                    },
+                    hostname: { kind: "text" },
                     port: { plain: true },
-                    protocol: { plain: true, kind: "text", values: ["HTTPS", "TLS"] },
+                    protocol: { plain: true, kind: "text" },
                     tls: {
                         plain: true,
                         kind: "object",
@@ -808,6 +802,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                     },
                                 },
                             },
+                            options: { kind: "table", each: { kind: "text" } },
                             ownCertificate: { plain: true, kind: "boolean" },
                         },
                     },

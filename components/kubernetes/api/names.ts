@@ -59,7 +59,7 @@ export function certificateCovers(certificateName: string, hostName: string): bo
 export function listenerAccepts(listenerHostName: string, hostName: string): boolean {
     return (
         listenerHostName === hostName ||
-        (isWildcard(listenerHostName) && hostName.endsWith(listenerHostName.slice(1)))
+        (listenerHostName.startsWith("*") && hostName.endsWith(listenerHostName.slice(1)))
     );
 }
 

@@ -71,34 +71,73 @@ export interface CertificateDefaultsArgs {
     renewBeforePercentage?: pulumi.Input<number>;
 }
 
-/** The secret with a listener's certificate. References that cert-manager cannot issue into are refused. */
+/** A secret with a listener's certificate. */
 export interface CertificateRefArgs {
     /** @remedy Set it to the name of the secret. */
     name: pulumi.Input<string>;
     /** The secret's namespace. Default: the Gateway's. Others need `ownCertificate` and a ReferenceGrant. */
     namespace?: pulumi.Input<string>;
-    /** Only "Secret" is allowed, which is the default. */
+    /** Default: "Secret". Others need `ownCertificate`. */
     kind?: pulumi.Input<string>;
-    /** Only "" is allowed, the core group, which is the default. */
+    /** Default: "", the core group. Others need `ownCertificate`. */
     group?: pulumi.Input<string>;
 }
 
 export interface ListenerTlsArgs {
-    /** Default: "Terminate". "Passthrough" is refused, because no certificate would be issued. */
+    /** Default: "Terminate". "Passthrough", with the protocol "TLS", needs no certificate, and cannot be an output. */
     mode?: pulumi.Input<string>;
     /**
-     * Exactly one secret. Without `certificates` or `ownCertificate`, its name cannot be an output. Default: the only
+     * The secrets. Without `certificates` or `ownCertificate`, their names cannot be outputs. Default: the only
      * secret in `certificates`, or the one named by `secretPerListener`.
      */
     certificateRefs?: pulumi.Input<pulumi.Input<CertificateRefArgs>[]>;
-    /** Whether you supply the certificate in the secret, so that none is issued into it. Default: false. */
+    /** TLS settings that the controller defines. Default: none. */
+    options?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /** Whether you supply the certificates, in the secrets or through `options`, so that none is issued. Default: false. */
     ownCertificate?: boolean;
 }
 
-/** Which namespaces are allowed: the Gateway's own, all, or those with all of these labels. */
-export type AllowedNamespacesArgs = "Same" | "All" | { matchLabels: Record<string, pulumi.Input<string>> };
+/** A requirement of a Kubernetes label selector. */
+export interface LabelRequirementArgs {
+    key: pulumi.Input<string>;
+    /** "In", "NotIn", "Exists" or "DoesNotExist". */
+    operator: pulumi.Input<string>;
+    values?: pulumi.Input<pulumi.Input<string>[]>;
+}
 
-/** A listener that terminates TLS. */
+/** A Kubernetes label selector. */
+export interface NamespaceSelectorArgs {
+    matchLabels?: Record<string, pulumi.Input<string>>;
+    matchExpressions?: LabelRequirementArgs[];
+}
+
+/** Namespaces, in Gateway API's form. */
+export interface NamespacesArgs {
+    /** "Same", "All" or "Selector". For `allowedListeners`, also "None". */
+    from?: pulumi.Input<string>;
+    selector?: NamespaceSelectorArgs;
+}
+
+export interface RouteKindArgs {
+    /** Default: Gateway API's. */
+    group?: pulumi.Input<string>;
+    /** Such as "GRPCRoute". */
+    kind: pulumi.Input<string>;
+}
+
+/** Gateway API's `{ namespaces, kinds }`, or for short "Same", "All" or a label selector. */
+export type AllowedNamespacesArgs =
+    | "Same"
+    | "All"
+    | {
+          matchLabels?: Record<string, pulumi.Input<string>>;
+          matchExpressions?: LabelRequirementArgs[];
+          namespaces?: NamespacesArgs;
+          /** Only for `allowedRoutes`. */
+          kinds?: RouteKindArgs[];
+      };
+
+/** A listener of Gateway API. It gets a certificate if it terminates TLS. */
 export interface ListenerArgs {
     /**
      * The listener's name, unique in the Gateway: a DNS subdomain. Routes refer to it.
@@ -106,18 +145,14 @@ export interface ListenerArgs {
      * @remedy Set it to a name for the listener as a plain string, such as "https".
      */
     name: string;
-    /**
-     * The host name that clients ask for, in lower case: "shop.example.org", or "*.example.org".
-     *
-     * @remedy Set it to the host name that clients ask for, such as "shop.example.org".
-     */
-    hostname: pulumi.Input<string>;
-    /** 1 to 65535. Default: 443. */
+    /** The host name that clients ask for, in lower case: "shop.example.org", or "*.example.org". Default: any. */
+    hostname?: pulumi.Input<string>;
+    /** Required, except for "HTTP" (80), "HTTPS" and "TLS" (443). */
     port?: number;
-    /** Default: "HTTPS". "TLS" is for other protocols, such as a database: its routes are TLSRoutes, which require Gateway API 1.5 or later. */
-    protocol?: "HTTPS" | "TLS";
+    /** "HTTP", "HTTPS", "TLS", "TCP", "UDP", or one that the controller defines. Default: "HTTPS". */
+    protocol?: string;
     tls?: ListenerTlsArgs;
-    /** Namespaces whose routes may attach to this listener. Default: "Same". */
+    /** Which routes may attach: Gateway API's `{ namespaces, kinds }`, or for short "Same", "All" or a label selector. Default: "Same". */
     allowedRoutes?: AllowedNamespacesArgs;
 }
 
@@ -163,7 +198,7 @@ export interface RouteRuleArgs {
     port: pulumi.Input<number>;
 }
 
-/** An HTTPRoute that attaches to one listener, or a TLSRoute if the listener's protocol is "TLS". */
+/** A route to one listener. Its kind follows the protocol: HTTPRoute, TLSRoute (Gateway API 1.5), TCPRoute or UDPRoute (1.6). */
 export interface RouteArgs {
     /**
      * The listener's name.
@@ -176,7 +211,7 @@ export interface RouteArgs {
     /** Host names, which must match the listener's. At most 16. Default: the listener's own. */
     hostnames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * 1 to 16 rules; only one, without `pathPrefix`, if the listener's protocol is "TLS".
+     * 1 to 16 rules; only one, without `pathPrefix`, for "TLS", "TCP" and "UDP".
      *
      * @remedy Set it to a list of { service, port }.
      */
@@ -233,14 +268,10 @@ export interface GatewayTlsArgs extends ReadinessArgs {
      * 1.5, and a Gateway whose `allowedListeners` allows the namespace.
      */
     parentGateway?: ParentGatewayArgs;
-    /** Namespaces whose ListenerSets may add listeners to this Gateway. Default: none. */
+    /** Namespaces whose ListenerSets may add listeners to this Gateway, written like `allowedRoutes`. Default: none. */
     allowedListeners?: AllowedNamespacesArgs;
-    /**
-     * The issuer of the certificates.
-     *
-     * @remedy Set it to one of the issuers of CertIssuers, or to { name, kind }.
-     */
-    issuer: IssuerArgs;
+    /** One of the issuers of CertIssuers, or `{ name, kind }`. Required if a certificate has no issuer of its own. */
+    issuer?: IssuerArgs;
     /**
      * 1 to 64 listeners, including the one for `redirectHttp`.
      *
@@ -248,21 +279,21 @@ export interface GatewayTlsArgs extends ReadinessArgs {
      */
     listeners: ListenerArgs[];
     /**
-     * Certificates to create, keyed by secret name. Each listener must use one of these secrets, unless it has
-     * `ownCertificate`. Default: one for each secret that the listeners use.
+     * Certificates to create, keyed by secret name. Each listener that terminates TLS must use these secrets, unless it
+     * has `ownCertificate`. Default: one for each secret that the listeners use.
      */
     certificates?: Record<string, CertificateArgs>;
     /**
      * Whether each listener without `certificateRefs` has a separate certificate, in the secret
      * `<gatewayName>-<listener>-tls`. If false, they share `<gatewayName>-tls`, and browsers may reuse a connection for
-     * another listener's host. With `certificates`, only false is allowed: it accepts that listeners share one of them.
+     * another listener's host. With `certificates`, only false is allowed.
      * Default: true.
      */
     secretPerListener?: boolean;
     /** Routes by name. Default: none. */
     routes?: Record<string, RouteArgs>;
     /**
-     * Whether to add an HTTP listener that redirects the listeners' host names to HTTPS, with status 301. It uses port
+     * Whether to redirect the HTTPS listeners' host names from HTTP, with status 301. It listens on port
      * 80, unless you set `port`. All hosts are redirected to `httpsPort`, the port that browsers use, which is 443
      * unless you set it. It is required while a deployed redirect goes to another port. Default: false.
      */

@@ -20,7 +20,7 @@ import type { CertificateArgs, GatewayTlsArgs, IssuerArgs } from "./args";
 import {
     buildDeclaredCertificate,
     buildDefaultCertificate,
-    readReferencedName,
+    readReferencedNames,
     type ObjectInputs,
     type InputContext,
 } from "./inputs";
@@ -28,6 +28,7 @@ import { getDefaultSecretName, getListenerSecretName, getSharedSecretName, isMan
 import { decideWait } from "./secret-moves";
 import type { GatewayPlan } from "./plan";
 import { declareObject, type DeclaredObject, type OwningComponent } from "./resources";
+import { getIssuer } from "./secrets";
 import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 export interface CertificateContext extends OwningComponent, InputContext {
@@ -59,8 +60,18 @@ interface CertificateSource {
 export function checkReferencedNames({ certificates, listeners }: GatewayTlsArgs): readonly CheckFailure[] {
     const reason = `The secret's name is an output, so no Certificate can be declared for it. Set ${spellArgument("ownCertificate")} if the secret contains your own certificate. Otherwise use a plain string, or declare the secret in ${nameArgument("certificates")}.`;
     return listeners.flatMap((listener, index) =>
-        certificates === undefined && isManaged(listener) && isDeferred(readReferencedName(listener))
+        certificates === undefined && isManaged(listener) && readReferencedNames(listener).some(isDeferred)
             ? [{ property: `listeners[${index}].tls.certificateRefs`, reason }]
+            : [],
+    );
+}
+
+/** Refuses a mode that turns out to need no certificate after one has been declared. */
+export function checkModes(args: GatewayTlsArgs, resolved: GatewayTlsArgs): readonly CheckFailure[] {
+    const reason = '"Passthrough" decides which Certificates are declared. Give it as a plain string.';
+    return resolved.listeners.flatMap(({ tls }, index) =>
+        tls?.mode === "Passthrough" && isDeferred(args.listeners[index]?.tls?.mode)
+            ? [{ property: `listeners[${index}].tls.mode`, reason }]
             : [],
     );
 }
@@ -69,7 +80,7 @@ export function declareCertificates(context: CertificateContext): readonly Decla
     const { args } = context;
     const gatewayName = valueIfKnown(pulumi.output(context.gatewayName));
     const managed = args.listeners.filter(isManaged);
-    const referenced = managed.map(readReferencedName).filter((secret) => typeof secret === "string");
+    const referenced = managed.flatMap(readReferencedNames).filter((secret) => typeof secret === "string");
     const named = args.certificates ?? Object.fromEntries(referenced.map((secret) => [secret, {}] as const));
     const unnamed = args.certificates ? [] : managed.filter(({ tls }) => tls?.certificateRefs === undefined);
     const isShared = args.secretPerListener === false;
@@ -80,7 +91,7 @@ export function declareCertificates(context: CertificateContext): readonly Decla
                 (gateway) => gateway && getDefaultSecretName(args, gateway, listener.name),
             ),
             inputs: buildDefaultCertificate(context, listener, isShared ? unnamed : [listener]),
-            issuer: args.issuer,
+            issuer: getIssuer(args),
         })),
         ...Object.entries<CertificateArgs>(named).map(([secret, certificateArgs]) => ({
             suffix: secret,
@@ -90,7 +101,7 @@ export function declareCertificates(context: CertificateContext): readonly Decla
                     : managed.find(({ name }) => getListenerSecretName(gateway, name) === secret)?.name,
             ),
             inputs: buildDeclaredCertificate(context, secret, certificateArgs),
-            issuer: certificateArgs.issuer ?? args.issuer,
+            issuer: getIssuer(args, certificateArgs),
         })),
     ];
     return sources.map((source) => declareCertificate(context, source));

@@ -69,13 +69,12 @@ export function resolveDnsNames(
     return dnsNames ?? removeCoveredNames(listHostNames(listeners, secretName));
 }
 
-/** Lists the secrets that cert-manager issues into (not those that the user fills), with their host names. */
+/** Lists the secrets of the hosts, with their host names. */
 export function listMonitoredCertificates(
     hosts: readonly ServedHost[],
     explicitDnsNames: Readonly<Record<string, string[] | undefined>>,
 ): readonly MonitoredCertificate[] {
-    const managedHosts = hosts.filter(({ hasOwnCertificate }) => !hasOwnCertificate);
-    return [...new Set(managedHosts.map(({ secretName }) => secretName))].map((secretName) => ({
+    return [...new Set(hosts.map(({ secretName }) => secretName))].map((secretName) => ({
         secretName,
         hostNames: resolveDnsNames(secretName, { dnsNames: ifKnown(explicitDnsNames, secretName) }, hosts),
     }));
@@ -93,7 +92,7 @@ export function findCoveringWildcard(name: string, names: readonly string[]): st
 function listHostNames(hosts: readonly ServedHost[], secretName: string): readonly string[] {
     return hosts
         .filter((host) => host.secretName === secretName && !host.hasOwnCertificate)
-        .map(({ hostname }) => hostname);
+        .flatMap(({ hostname }) => hostname ?? []);
 }
 
 function removeCoveredNames(names: readonly string[]): readonly string[] {

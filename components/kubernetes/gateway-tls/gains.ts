@@ -11,8 +11,10 @@ import { readLifetime, readPairs, readText } from "../../shared/access/setting-v
 import type { CertificateArgs } from "./args";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import { listDeployedPorts } from "./checks/redirects";
+import { isManaged } from "./listeners";
 import { resolveTiming } from "./renewal";
 import { groupRedirects } from "./routes";
+import { getIssuer } from "./secrets";
 
 const toAnnotatedDuration = (annotations: unknown): unknown =>
     Reflect.get(new Object(annotations), "cert-manager.io/duration");
@@ -45,7 +47,8 @@ export async function compareHosts(
 }
 
 export function compareGateway(args: GatewayTlsSettings): ListSettings {
-    const { listeners, certificates, annotations, infrastructure, parentGateway: parent } = args;
+    const { certificates, annotations, infrastructure, parentGateway: parent } = args;
+    const listeners = args.listeners.filter(isManaged);
     const [redirect] = groupRedirects(args);
     return (readChild, children) => {
         // A new or renamed Certificate is compared with the longest of those that go, or else of all.
@@ -61,7 +64,7 @@ export function compareGateway(args: GatewayTlsSettings): ListSettings {
             readChild("gateway", path, convert) ?? readChild("listeners", path, convert);
         const compareValidity = (argument: string, key: string, own: CertificateArgs = {}): Setting => {
             const seconds = pulumi
-                .output({ validity: own.validity, limits: (own.issuer ?? args.issuer).limits })
+                .output({ validity: own.validity, limits: getIssuer(args, own).limits })
                 .apply((known) => resolveTiming(known, { name: "", kind: "", ...known }).duration / 1_000);
             const last =
                 readChild(`certificate-${key}`, "spec.duration") ??

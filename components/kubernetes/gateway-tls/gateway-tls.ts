@@ -10,6 +10,7 @@ import { isRenderingYaml } from "../../shared/rendering";
 import { report, warn } from "../../shared/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
+    checkModes,
     checkReferencedNames,
     declareCertificates,
     type CertificateContext,
@@ -34,7 +35,7 @@ import {
 import { findRenameWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
 import { declareObject, type OwningComponent } from "./resources";
-import { getRouteKind, groupRedirects } from "./routes";
+import { getRouteKind, groupRedirects, type RouteKind } from "./routes";
 import { createGatewaySchema } from "./schema";
 import { Component } from "../../shared/component";
 
@@ -45,8 +46,8 @@ const UNKNOWN_WARNING =
     "An argument is not known yet, so this preview cannot tell whether the hosts keep their certificates and their CA. The update checks that first, but only warns of another CA or Secret.";
 
 /**
- * Creates a Gateway (Gateway API v1) that terminates TLS, or adds listeners to an existing one. cert-manager issues one
- * certificate per listener, one shared certificate, or those in `certificates`. The component refuses mistakes that
+ * Creates a Gateway (Gateway API v1), or adds listeners to an existing one. cert-manager issues one certificate per
+ * listener that terminates TLS, one shared certificate, or those in `certificates`. The component refuses mistakes that
  * cert-manager or the Gateway would silently ignore. It does so in the preview if all arguments are known by then.
  */
 export class GatewayTls extends Component {
@@ -86,9 +87,9 @@ export class GatewayTls extends Component {
         this.gatewayName = gate([gatewayName, gateway.resource.urn] as const).apply(([value]) => value);
         this.namespace = pulumi.output(settings.namespace);
         this.secretNames = listSecretNames(context);
-        this.hostNames = gate(settings.listeners.map(({ hostname }) => hostname)).apply((hostNames) => [
-            ...new Set(hostNames),
-        ]);
+        this.hostNames = gate(settings.listeners.flatMap(({ hostname }) => hostname ?? [])).apply(
+            (hostNames) => [...new Set(hostNames)],
+        );
         this.registerOutputs({
             ...this.collectOutputs(),
             // Keeps the program running, and the component unfinished, until the controller has answered.
@@ -107,6 +108,7 @@ function validateAndPlan(
 ): Promise<GatewayPlan | undefined> {
     const planned = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
         const plan = planGateway(name, resolvedArgs);
+        throwIfFailures("GatewayTls", name, checkModes(args, resolvedArgs));
         claimObjects(component, name, plan);
         return plan;
     });
@@ -173,7 +175,7 @@ function declareGateway(
 
 function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): readonly ControlledObject[] {
     const { args } = context;
-    const declare = (suffix: string, kind: "HTTPRoute" | "TLSRoute", inputs: ObjectInputs) => {
+    const declare = (suffix: string, kind: RouteKind, inputs: ObjectInputs) => {
         const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });
         return { suffix, kind, inputs, resource };
     };

@@ -13,7 +13,15 @@ import type { CertificateArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./arg
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";
 import { findKeyToKeep } from "./checks/certificate-changes";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
-import { getDefaultSecretName, findSoleSecretName, getRedirectPort, isManaged } from "./listeners";
+import {
+    getDefaultSecretName,
+    findRedirectListener,
+    findSoleSecretName,
+    getRedirectPort,
+    isManaged,
+    REDIRECT_LISTENER,
+    terminatesTls,
+} from "./listeners";
 import {
     buildCertificateSpec,
     buildGatewaySpec,
@@ -24,7 +32,8 @@ import {
     type RouteParent,
     type Spec,
 } from "./manifests";
-import { findTlsListener, type RedirectGroup } from "./routes";
+import { getRouteKind, type RedirectGroup } from "./routes";
+import { getIssuer } from "./secrets";
 
 type StringMap = Readonly<Record<string, string>>;
 
@@ -80,19 +89,27 @@ function buildMetadata(
     };
 }
 
-/** Returns the secret's name in a listener's `certificateRefs`. */
-export function readReferencedName({ tls }: ListenerArgs): pulumi.Input<string> | undefined {
-    return pick(pick(tls?.certificateRefs, 0), "name");
+/** Returns the names in a listener's `certificateRefs`. A list that is an output counts as one name that is. */
+export function readReferencedNames({ tls }: ListenerArgs): readonly (pulumi.Input<string> | undefined)[] {
+    const references = tls?.certificateRefs ?? [];
+    return (Array.isArray(references) ? references : [pick(references, 0)]).map((each) => pick(each, "name"));
 }
 
-function resolveSecretName(
-    { args, gatewayName, gate }: InputContext,
-    listener: ListenerArgs,
-): pulumi.Output<string> {
-    const generatedName = gate(gatewayName).apply((gateway) =>
-        getDefaultSecretName(args, gateway, listener.name),
+function resolveDefaultSecret({ args, gatewayName, gate }: InputContext, { name }: ListenerArgs) {
+    return (
+        findSoleSecretName(args) ??
+        gate(gatewayName).apply((gateway) => getDefaultSecretName(args, gateway, name))
     );
-    return withDefault(gate, readReferencedName(listener), findSoleSecretName(args) ?? generatedName);
+}
+
+function resolveSecretNames(context: InputContext, listener: ListenerArgs): pulumi.Output<string[]> {
+    const references = terminatesTls(listener) ? listener.tls?.certificateRefs : [];
+    if (references === undefined)
+        return context.gate(isManaged(listener) ? [resolveDefaultSecret(context, listener)] : []);
+    const named = Array.isArray(references)
+        ? references.map((each) => ({ name: pick(each, "name") }))
+        : references;
+    return context.gate(named).apply((list) => list.flatMap(({ name }) => name ?? []));
 }
 
 function getRouteParent({ args, gatewayName }: InputContext) {
@@ -110,12 +127,11 @@ export function buildGateway(context: InputContext): ObjectInputs {
             namespace: withDefault(gate, parentGateway.namespace, args.namespace),
         },
         allowedListeners: args.allowedListeners,
-        listeners: args.listeners.map((listener) => {
-            const { tls, ...settings } = listener;
-            const secretNamespace = pick(pick(tls?.certificateRefs, 0), "namespace");
-            return { ...settings, secretName: resolveSecretName(context, listener), secretNamespace };
-        }),
-        redirectPort: getRedirectPort(args),
+        listeners: args.listeners.map((each) => ({
+            ...each,
+            secretNames: resolveSecretNames(context, each),
+        })),
+        redirectPort: findRedirectListener(args) ? undefined : getRedirectPort(args),
         infrastructure: args.infrastructure,
         addresses: args.addresses,
     }).apply(buildGatewaySpec);
@@ -137,7 +153,7 @@ function selectIssuer({ name, kind, group, type, limits, certificateDefaults }: 
 function buildCertificate(
     context: InputContext,
     secretName: pulumi.Input<string>,
-    { issuer = context.args.issuer, ...certificateArgs }: CertificateArgs,
+    { issuer = getIssuer(context.args), ...certificateArgs }: CertificateArgs,
     hostnames: pulumi.Input<pulumi.Input<string>[]>,
 ): ObjectInputs {
     const { gate } = context;
@@ -157,8 +173,8 @@ export function buildDefaultCertificate(
     first: ListenerArgs,
     listeners: readonly ListenerArgs[],
 ): ObjectInputs {
-    const hostnames = listeners.map(({ hostname }) => hostname);
-    return buildCertificate(context, resolveSecretName(context, first), {}, hostnames);
+    const hostnames = listeners.flatMap(({ hostname }) => hostname ?? []);
+    return buildCertificate(context, resolveDefaultSecret(context, first), {}, hostnames);
 }
 
 export function buildDeclaredCertificate(
@@ -169,11 +185,11 @@ export function buildDeclaredCertificate(
     const { args, gate } = context;
     const managedListeners = args.listeners.filter(isManaged);
     const findHostnames = () =>
-        gate(managedListeners.map((listener) => resolveSecretName(context, listener))).apply((secrets) =>
+        gate(managedListeners.map((listener) => resolveSecretNames(context, listener))).apply((secrets) =>
             gate(
                 managedListeners
-                    .filter((_, index) => secrets[index] === secretName)
-                    .map(({ hostname }) => hostname),
+                    .filter((_, index) => secrets[index]?.includes(secretName))
+                    .flatMap(({ hostname }) => hostname ?? []),
             ),
         );
     const hostnames = gate(certificateArgs.dnsNames).apply((names) =>
@@ -188,11 +204,14 @@ export function buildRoute(
     { namespace, ...route }: RouteArgs,
 ): ObjectInputs {
     const { args, gate } = context;
-    const tlsHost = findTlsListener(args, route)?.hostname;
+    const kind = getRouteKind(args, route);
+    const tlsHost = args.listeners.find(
+        (each) => kind === "TLSRoute" && each.name === route.listener,
+    )?.hostname;
     return {
         metadata: buildMetadata(context, name, withDefault(gate, namespace, args.namespace)),
         spec: gate({ parent: getRouteParent(context), route, tlsHost }).apply((resolved) =>
-            buildRouteSpec(resolved.parent, resolved.route, resolved.tlsHost),
+            buildRouteSpec(resolved.parent, kind, resolved.route, resolved.tlsHost),
         ),
     };
 }
@@ -202,11 +221,12 @@ export function buildRedirect(context: InputContext, group: RedirectGroup): Obje
     const hostnames = args.listeners
         .filter((_, index) => group.listeners.includes(index))
         .map(({ hostname }) => hostname);
+    const listener = findRedirectListener(args)?.name ?? REDIRECT_LISTENER;
     const name = gate(gatewayName).apply((gateway) => getRedirectName(gateway, group));
     return {
         metadata: buildMetadata(context, name),
         spec: gate({ parent: getRouteParent(context), hostnames }).apply((resolved) =>
-            buildRedirectSpec(resolved.parent, group.httpsPort, resolved.hostnames),
+            buildRedirectSpec(resolved.parent, listener, group.httpsPort, resolved.hostnames),
         ),
     };
 }
@@ -223,14 +243,16 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
     );
     const spec = gate({
         parent: getRouteParent(context),
-        hosts: args.listeners.map((listener) => ({
+        listeners: args.listeners.filter(isManaged).map((listener) => ({
             hostname: listener.hostname,
-            secretName: resolveSecretName(context, listener),
-            hasOwnCertificate: !isManaged(listener),
+            secretNames: resolveSecretNames(context, listener),
         })),
         dnsNamesBySecret,
     }).apply((resolved): Spec => {
-        const monitored = listMonitoredCertificates(resolved.hosts, resolved.dnsNamesBySecret);
+        const hosts = resolved.listeners.flatMap(({ hostname, secretNames }) =>
+            secretNames.map((secretName) => ({ hostname, secretName, hasOwnCertificate: false })),
+        );
+        const monitored = listMonitoredCertificates(hosts, resolved.dnsNamesBySecret);
         const groups = monitored.map((certificate) =>
             buildCertificateAlerts(resolved.parent, certificate, alerts),
         );
@@ -248,6 +270,6 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
 }
 
 export function listSecretNames(context: InputContext): pulumi.Output<string[]> {
-    const secrets = context.args.listeners.map((listener) => resolveSecretName(context, listener));
-    return context.gate(secrets).apply((names) => [...new Set(names)]);
+    const secrets = context.args.listeners.map((listener) => resolveSecretNames(context, listener));
+    return context.gate(secrets).apply((names) => [...new Set(names.flat())]);
 }

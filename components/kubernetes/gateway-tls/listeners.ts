@@ -1,24 +1,35 @@
 /** Describes a Gateway's listeners, and names their secrets. */
+import type * as pulumi from "@pulumi/pulumi";
+import { ifKnown, isGiven } from "../../shared/arguments/rules";
 import type { GatewayTlsArgs, ListenerArgs } from "./args";
 
-/** A listener's settings, with defaults applied. */
-export interface Listener {
-    readonly name: string;
-    readonly hostname: string;
-    readonly port: number;
-    readonly protocol: "HTTPS" | "TLS";
+export type Listener = pulumi.Unwrap<ListenerArgs>;
+
+/** One of the secrets of a listener that terminates TLS. */
+export interface SecretUse extends Pick<Listener, "name" | "hostname"> {
+    /** The listener's place in the `listeners` argument. */
+    readonly index: number;
     readonly secretName: string;
-    /**
-     * The secret's namespace, if specified. Only the secret of a user-supplied certificate may be outside the Gateway's
-     * namespace.
-     */
+    /** The secret's namespace, if specified. */
     readonly secretNamespace: string | undefined;
     /** Whether the user supplies the certificate, so that cert-manager must not overwrite the secret. */
     readonly hasOwnCertificate: boolean;
-    readonly allowedRoutes: "Same" | "All" | { readonly matchLabels: Readonly<Record<string, string>> };
 }
 
-export type ServedHost = Pick<Listener, "hostname" | "secretName" | "hasOwnCertificate">;
+export type ServedHost = Pick<SecretUse, "hostname" | "secretName" | "hasOwnCertificate">;
+
+/** Stands for the host name of a listener that has none. `listenerAccepts` takes it for the widest wildcard. */
+export const ANY_HOST = "*";
+
+export function getPort({ port, protocol }: Pick<ListenerArgs, "port" | "protocol">): number {
+    return port ?? (protocol === "HTTP" ? 80 : 443);
+}
+
+/** Two listeners of a Gateway conflict if this text is the same. */
+export function describeBinding(listener: Listener): string {
+    const host = listener.hostname === undefined ? "any host" : `"${listener.hostname}"`;
+    return `${host} on ${listener.protocol === "UDP" ? "UDP " : ""}port ${getPort(listener)}`;
+}
 
 export const REDIRECT_LISTENER = "http";
 
@@ -27,6 +38,19 @@ export function getRedirectPort(args: Pick<GatewayTlsArgs, "redirectHttp">): num
     const { redirectHttp = false } = args;
     if (redirectHttp === false) return undefined;
     return redirectHttp === true ? 80 : (redirectHttp.port ?? 80);
+}
+
+/** Returns the program's own HTTP listener that the redirect attaches to, since a second one would conflict with it. */
+export function findRedirectListener(
+    args: Pick<GatewayTlsArgs, "listeners" | "redirectHttp">,
+): ListenerArgs | undefined {
+    const plain = args.listeners.filter(
+        (listener) => listener.protocol === "HTTP" && getPort(listener) === getRedirectPort(args),
+    );
+    return (
+        plain.find(({ name }) => name === REDIRECT_LISTENER) ??
+        plain.find((each) => !isGiven(each, "hostname"))
+    );
 }
 
 /** Returns the port to which browsers are redirected, if the program sets it. */
@@ -62,7 +86,11 @@ export function getDefaultSecretName(
         : (findSoleSecretName(args) ?? getSharedSecretName(gatewayName));
 }
 
-/** Checks whether cert-manager issues the listener's certificate. */
-export function isManaged({ tls }: Pick<ListenerArgs, "tls">): boolean {
-    return tls?.ownCertificate !== true;
+export function terminatesTls({ protocol = "HTTPS", tls }: ListenerArgs): boolean {
+    return ["HTTPS", "TLS"].includes(protocol) && ifKnown(tls, "mode") !== "Passthrough";
+}
+
+/** Checks whether cert-manager issues the listener's certificates. */
+export function isManaged(listener: ListenerArgs): boolean {
+    return terminatesTls(listener) && listener.tls?.ownCertificate !== true;
 }

@@ -5,8 +5,8 @@ import { CERT_MANAGER_GROUP } from "../api/issuer";
 import type { KubernetesObject, Metadata } from "../api/object";
 import type { AddressArgs, InfrastructureArgs, ParentGatewayArgs } from "./args";
 import type { Certificate } from "./certificates";
-import { REDIRECT_LISTENER, type Listener } from "./listeners";
-import type { ResolvedRouteArgs, RedirectGroup } from "./routes";
+import { getPort, REDIRECT_LISTENER, terminatesTls, type Listener } from "./listeners";
+import type { ResolvedRouteArgs, RedirectGroup, RouteKind } from "./routes";
 
 /** The settings that all manifests of one component share. */
 export interface CommonSettings {
@@ -40,8 +40,8 @@ export interface GatewaySettings {
     readonly parent: pulumi.Unwrap<ParentGatewayArgs> | undefined;
     /** The namespaces whose ListenerSets may attach to the Gateway. It has the same form as `allowedRoutes`. */
     readonly allowedListeners: Listener["allowedRoutes"] | undefined;
-    readonly listeners: readonly Omit<Listener, "hasOwnCertificate">[];
-    /** The port of the HTTP listener that redirects to HTTPS, if there is one. */
+    readonly listeners: readonly (Listener & { readonly secretNames: readonly string[] })[];
+    /** The port of the HTTP listener that is added for the redirect, if there is one. */
     readonly redirectPort: number | undefined;
     readonly infrastructure: pulumi.Unwrap<InfrastructureArgs> | undefined;
     readonly addresses: readonly pulumi.Unwrap<AddressArgs>[] | undefined;
@@ -80,7 +80,7 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
             parentRef: { group: GATEWAY_API, kind: "Gateway", ...settings.parent },
         }),
         ...(settings.allowedListeners !== undefined && {
-            allowedListeners: { namespaces: buildAllowedNamespaces(settings.allowedListeners) },
+            allowedListeners: expandAllowed(settings.allowedListeners),
         }),
         ...(omitIfEmpty(infrastructure) && { infrastructure }),
         ...(addresses.length > 0 && {
@@ -93,24 +93,32 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
     };
 }
 
-function buildListener(listener: GatewaySettings["listeners"][number]): object {
-    const { name, hostname, port, protocol, secretName, secretNamespace, allowedRoutes } = listener;
-    const secret = { group: "", kind: "Secret", name: secretName };
-    const secretRef = secretNamespace === undefined ? secret : { ...secret, namespace: secretNamespace };
+function buildListener({ secretNames, ...listener }: GatewaySettings["listeners"][number]): object {
+    const { tls: { ownCertificate: _, ...given } = {}, ...settings } = listener;
+    const references = given.certificateRefs ?? secretNames.map((name) => ({ name }));
+    const certificateRefs = references.map((reference) => ({ group: "", kind: "Secret", ...reference }));
+    const tls = terminatesTls(listener)
+        ? { mode: "Terminate", ...given, ...(references.length > 0 && { certificateRefs }) }
+        : given;
     return {
-        name,
-        hostname,
-        port,
-        protocol,
-        tls: { mode: "Terminate", certificateRefs: [secretRef] },
-        allowedRoutes: { namespaces: buildAllowedNamespaces(allowedRoutes) },
+        ...settings,
+        port: getPort(listener),
+        ...(omitIfEmpty(tls) && { tls }),
+        allowedRoutes: expandAllowed(listener.allowedRoutes),
     };
 }
 
-function buildAllowedNamespaces(allowed: Listener["allowedRoutes"]): object {
-    return typeof allowed === "string"
-        ? { from: allowed }
-        : { from: "Selector", selector: { matchLabels: allowed.matchLabels } };
+/** Converts the shorthand of `allowedRoutes` to Gateway API's form. */
+export function expandAllowed(
+    allowed: Listener["allowedRoutes"] = "Same",
+): Pick<Extract<typeof allowed, object>, "namespaces" | "kinds"> {
+    if (typeof allowed === "string") return { namespaces: { from: allowed } };
+    const { namespaces, kinds, ...selector } = allowed;
+    return {
+        ...(namespaces && { namespaces }),
+        ...(omitIfEmpty(selector) && { namespaces: { from: "Selector", selector } }),
+        ...(kinds && { kinds }),
+    };
 }
 
 export function buildCertificateManifest(common: CommonSettings, certificate: Certificate): KubernetesObject {
@@ -150,15 +158,16 @@ function buildAttachedRouteSpec(
     return { parentRefs, ...(hostnames.length > 0 && { hostnames }), rules };
 }
 
-/** Builds an HTTPRoute's spec, or a TLSRoute's if `tlsHost`, the host name of a "TLS" listener, is set. */
+/** @param tlsHost the listener's host name, for a TLSRoute */
 export function buildRouteSpec(
     parent: RouteParent,
+    kind: RouteKind,
     route: ResolvedRouteArgs,
     tlsHost: string | undefined,
 ): Spec {
     const { listener, hostnames = [] } = route;
     const rules = route.rules.map(({ pathPrefix = "/", service, port }) => ({
-        ...(tlsHost === undefined && { matches: [buildPrefixMatch(pathPrefix)] }),
+        ...(kind === "HTTPRoute" && { matches: [buildPrefixMatch(pathPrefix)] }),
         backendRefs: [{ group: "", kind: "Service", name: service, port, weight: 1 }],
     }));
     // A TLSRoute requires a host name, so default to the listener's.
@@ -175,9 +184,15 @@ export function getRedirectName(gatewayName: string, { suffix }: RedirectGroup):
     return `${gatewayName}-https-${suffix}`;
 }
 
-/** Builds the spec of the HTTPRoute that redirects these host names, and no others, to HTTPS. */
-export function buildRedirectSpec(parent: RouteParent, port: number, hostnames: readonly string[]): Spec {
+/** Builds the spec of the HTTPRoute that redirects these host names, and no others, to HTTPS. Undefined is any host. */
+export function buildRedirectSpec(
+    parent: RouteParent,
+    listener: string,
+    port: number,
+    hostnames: readonly (string | undefined)[],
+): Spec {
     const filter = { type: "RequestRedirect", requestRedirect: { scheme: "https", port, statusCode: 301 } };
     const rules = [{ matches: [buildPrefixMatch("/")], filters: [filter] }];
-    return buildAttachedRouteSpec(parent, REDIRECT_LISTENER, [...new Set(hostnames)], rules);
+    const hosts = hostnames.every((host) => host !== undefined) ? [...new Set(hostnames)] : [];
+    return buildAttachedRouteSpec(parent, listener, hosts, rules);
 }

@@ -4,9 +4,8 @@ import { resolveCertificate, type Certificate } from "./certificates";
 import { listRequests, type CertificateRequest } from "./checks/certificate-requests";
 import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
-import { findNameWarnings } from "./checks/name-warnings";
 import { findRedirectWarnings } from "./checks/redirects";
-import { getRedirectPort } from "./listeners";
+import { describeBinding, findRedirectListener, getRedirectPort } from "./listeners";
 import {
     buildCertificateManifest,
     buildGatewayManifest,
@@ -14,7 +13,7 @@ import {
     getRedirectName,
 } from "./manifests";
 import { getRouteKind, groupRedirects } from "./routes";
-import { assignSecrets } from "./secrets";
+import { assignSecrets, getIssuer } from "./secrets";
 
 /** What the checks need to know of the objects to apply. Certificates are keyed by secret name. */
 export interface GatewayPlan {
@@ -31,11 +30,11 @@ export interface GatewayPlan {
 }
 
 export function planGateway(name: string, args: KnownSettings): GatewayPlan {
-    const { namespace, issuer, annotations, routes } = args;
+    const { namespace, listeners, annotations, routes } = args;
     const secrets = assignSecrets(name, args);
-    const { gatewayName, listeners, declared: argsBySecret } = secrets;
+    const { gatewayName, uses, declared: argsBySecret } = secrets;
     const certificates = Object.entries(argsBySecret).map(([secretName, certificateArgs]) =>
-        resolveCertificate(secretName, certificateArgs, issuer, listeners),
+        resolveCertificate(secretName, certificateArgs, getIssuer(args), uses),
     );
     const common: CommonSettings = {
         namespace,
@@ -48,8 +47,11 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         className: args.gatewayClassName,
         parent: parent && { name: parent.name, namespace: parent.namespace ?? namespace },
         allowedListeners: args.allowedListeners,
-        listeners,
-        redirectPort: getRedirectPort(args),
+        listeners: listeners.map((listener, index) => ({
+            ...listener,
+            secretNames: uses.filter((use) => use.index === index).map(({ secretName }) => secretName),
+        })),
+        redirectPort: findRedirectListener(args) ? undefined : getRedirectPort(args),
         infrastructure: args.infrastructure,
         addresses: args.addresses,
     };
@@ -75,14 +77,10 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
                 namespace,
             })),
         ],
-        listenerBindings: listeners.map(({ hostname, port }) => ({
-            host: `"${hostname}" on port ${port} of the Gateway "${args.parentGateway?.name ?? gatewayName}"`,
+        listenerBindings: listeners.map((listener) => ({
+            host: `${describeBinding(listener)} of the Gateway "${args.parentGateway?.name ?? gatewayName}"`,
             namespace: args.parentGateway?.namespace ?? namespace,
         })),
-        warnings: [
-            ...findNameWarnings(gatewayName, listeners),
-            ...findCertificateWarnings(args, secrets),
-            ...findRedirectWarnings(args),
-        ],
+        warnings: [...findCertificateWarnings(args, secrets), ...findRedirectWarnings(args)],
     };
 }

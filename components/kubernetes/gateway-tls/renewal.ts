@@ -124,13 +124,10 @@ function findRenewalRisk({ duration, renewBefore }: CertificateTiming, issuer: I
     if (renewBefore === undefined) return undefined;
     const granted = toMilliseconds(issuer.limits?.shortestLifetime) ?? getMaxLifetime(issuer);
     const lifetime = Math.min(duration, granted ?? duration);
-    if (renewBefore * 3 > lifetime * 2) {
-        const effect =
-            renewBefore > lifetime
-                ? "cert-manager ignores this"
-                : "this renews them soon after they are issued, and may reach the issuer's rate limits";
-        return `The certificates may last only ${formatGoDuration(lifetime)}, so ${effect}. Remove the setting, or renew by a percentage.`;
-    }
-    if (granted !== undefined) return undefined;
-    return `If the ${describeIssuer(issuer)} grants a lifetime close to this value, cert-manager issues certificates in a loop. Remove the setting, or set the issuer's ${spellArgument("limits.leafLifetime")}.`;
+    if (renewBefore * 3 <= lifetime * 2) return undefined;
+    const effect =
+        renewBefore > lifetime
+            ? "cert-manager ignores this"
+            : "this renews them soon after they are issued, and may reach the issuer's rate limits";
+    return `The certificates may last only ${formatGoDuration(lifetime)}, so ${effect}. Remove the setting, or renew by a percentage.`;
 }

@@ -14,6 +14,8 @@ const API_VERSIONS = {
     ListenerSet: GATEWAY_API,
     HTTPRoute: GATEWAY_API,
     TLSRoute: GATEWAY_API,
+    TCPRoute: GATEWAY_API,
+    UDPRoute: GATEWAY_API,
     Certificate: "cert-manager.io/v1",
     PrometheusRule: "monitoring.coreos.com/v1",
 } as const;

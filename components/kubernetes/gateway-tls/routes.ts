@@ -1,14 +1,14 @@
 /** Chooses the kinds of GatewayTls's routes, and divides its listeners among those that redirect HTTP to HTTPS. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { GatewayTlsArgs, ListenerArgs, RouteArgs } from "./args";
-import { getHttpsPort, getRedirectPort, type Listener } from "./listeners";
+import type { GatewayTlsArgs, RouteArgs } from "./args";
+import { getHttpsPort, getPort, getRedirectPort } from "./listeners";
 
 export type ResolvedRouteArgs = pulumi.Unwrap<RouteArgs>;
 
 export const DEFAULT_HTTPS_PORT = 443;
 
-/** Gateway API's limit on both the host names and the rules of a route. */
-export const MAX_PER_ROUTE = 16;
+/** Gateway API's limit on the host names of a route. */
+const MAX_PER_ROUTE = 16;
 
 /** The listeners that one redirect route covers: at most `MAX_PER_ROUTE`. */
 export interface RedirectGroup {
@@ -20,16 +20,14 @@ export interface RedirectGroup {
     readonly listeners: readonly number[];
 }
 
-type RedirectArgs = Pick<GatewayTlsArgs, "redirectHttp"> & {
-    readonly listeners: readonly Pick<Listener, "port" | "protocol">[];
-};
-
 /** Divides the HTTPS listeners among redirect routes. Host names are ignored, because they may still be unknown. */
-export function groupRedirects(args: RedirectArgs): readonly RedirectGroup[] {
+export function groupRedirects(
+    args: Pick<GatewayTlsArgs, "listeners" | "redirectHttp">,
+): readonly RedirectGroup[] {
     if (getRedirectPort(args) === undefined) return [];
-    const https = [...args.listeners.entries()].filter(([, { protocol }]) => protocol !== "TLS");
+    const https = [...args.listeners.entries()].filter(([, { protocol }]) => protocol === "HTTPS");
     // Deployed routes are named after a listener's port, so the name does not follow `httpsPort`.
-    const lowestPort = Math.min(...https.map(([, { port }]) => port));
+    const lowestPort = Math.min(...https.map(([, listener]) => getPort(listener)));
     return Array.from({ length: Math.ceil(https.length / MAX_PER_ROUTE) }, (_, part) => ({
         suffix: `${lowestPort}${part > 0 ? `-${part + 1}` : ""}`,
         httpsPort: getHttpsPort(args) ?? DEFAULT_HTTPS_PORT,
@@ -37,11 +35,9 @@ export function groupRedirects(args: RedirectArgs): readonly RedirectGroup[] {
     }));
 }
 
-/** Returns the route's listener if its protocol is "TLS" rather than "HTTPS". */
-export function findTlsListener({ listeners }: GatewayTlsArgs, route: RouteArgs): ListenerArgs | undefined {
-    return listeners.find(({ name, protocol }) => name === route.listener && protocol === "TLS");
-}
+export type RouteKind = `${"HTTP" | "TLS" | "TCP" | "UDP"}Route`;
 
-export function getRouteKind(args: GatewayTlsArgs, route: RouteArgs): "HTTPRoute" | "TLSRoute" {
-    return findTlsListener(args, route) === undefined ? "HTTPRoute" : "TLSRoute";
+export function getRouteKind({ listeners }: Pick<GatewayTlsArgs, "listeners">, route: RouteArgs): RouteKind {
+    const { protocol } = listeners.find(({ name }) => name === route.listener) ?? {};
+    return protocol === "TLS" || protocol === "TCP" || protocol === "UDP" ? `${protocol}Route` : "HTTPRoute";
 }

@@ -4,9 +4,10 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { isWildcard, listenerAccepts } from "../api/names";
+import { listenerAccepts } from "../api/names";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { isReady, WAIT_FOR } from "../readiness";
+import { ANY_HOST } from "./listeners";
 import type { GatewayPlan } from "./plan";
 
 export type DeployedObjects = readonly Pick<DeployedChild, "outputs">[];
@@ -19,9 +20,10 @@ const metadataSchema = z.object({
 const referenceSchema = z.object({ name: z.string(), namespace: z.string().optional() });
 const listenerSchema = z.object({
     name: z.string(),
-    hostname: z.string().optional(),
+    hostname: z.string().default(ANY_HOST),
     port: z.number(),
-    tls: z.object({ certificateRefs: z.array(referenceSchema) }).optional(),
+    protocol: z.string().optional(),
+    tls: z.object({ certificateRefs: z.array(referenceSchema).optional() }).optional(),
 });
 export const gatewaySchema = z.object({
     kind: z.enum(["Gateway", "ListenerSet"]),
@@ -38,56 +40,60 @@ export const certificateSchema = z.object({
     status: z.unknown().optional(),
 });
 
-export interface TlsListener {
-    readonly name: string;
-    readonly hostname: string;
-    readonly port: number;
+/** A listener with one of its secrets. */
+export interface ListenerSecret extends Omit<z.output<typeof listenerSchema>, "tls"> {
+    /** Empty for a listener without a secret. */
     readonly secret: string;
     /** The secret's `<namespace>/<name>`. */
     readonly secretId: string;
 }
 
-export function listTlsListeners({ metadata, spec }: z.infer<typeof gatewaySchema>): readonly TlsListener[] {
-    return spec.listeners.flatMap(({ name, hostname, port, tls }) => {
-        const { name: secret, namespace = metadata.namespace } = tls?.certificateRefs[0] ?? {};
-        if (hostname === undefined || secret === undefined) return [];
-        return [{ name, hostname, port, secret, secretId: `${namespace}/${secret}` }];
-    });
+export function listSecrets({ metadata, spec }: z.infer<typeof gatewaySchema>): readonly ListenerSecret[] {
+    return spec.listeners.flatMap(({ tls, ...listener }) =>
+        (tls?.certificateRefs ?? [{ name: "" }]).map(({ name, namespace = metadata.namespace }) => ({
+            ...listener,
+            secret: name,
+            secretId: `${namespace}/${name}`,
+        })),
+    );
 }
 
 /** Lists the listeners before and after the update. A renamed Gateway counts as new, unlike a renamed ListenerSet. */
 function compareListeners(
     deployed: DeployedObjects,
     plan: GatewayPlan,
-): Record<"before" | "after", readonly TlsListener[]> {
+): Record<"before" | "after", readonly ListenerSecret[]> {
     const planned = gatewaySchema.parse(plan.gateway);
     const { name, namespace } = planned.metadata;
     const before = deployed
         .flatMap(({ outputs }) => gatewaySchema.safeParse(outputs).data ?? [])
         .filter(({ kind, metadata }) => kind === planned.kind && metadata.namespace === namespace)
         .filter(({ kind, metadata }) => kind === "ListenerSet" || metadata.name === name);
-    return { before: before.flatMap(listTlsListeners), after: listTlsListeners(planned) };
+    return { before: before.flatMap(listSecrets), after: listSecrets(planned) };
 }
 
-/** Finds the listener that serves a host. An exact name beats wildcards; a longer wildcard beats a shorter one. */
-export function findListener<Listener extends TlsListener>(
+/** Lists the secrets of the listener that serves a host. An exact name beats wildcards, and a longer one a shorter. */
+export function listServing<Listener extends ListenerSecret>(
     listeners: readonly Listener[],
-    { hostname, port }: Pick<TlsListener, "hostname" | "port">,
-): Listener | undefined {
-    const rank = (listener: TlsListener): number =>
-        isWildcard(listener.hostname) ? listener.hostname.length : Number.MAX_SAFE_INTEGER;
-    return listeners
-        .filter((listener) => listener.port === port && listenerAccepts(listener.hostname, hostname))
-        .sort((left, right) => rank(right) - rank(left))[0];
+    { hostname, port }: Pick<ListenerSecret, "hostname" | "port">,
+): readonly Listener[] {
+    const rank = (listener: ListenerSecret): number =>
+        listener.hostname.startsWith("*") ? listener.hostname.length : Infinity;
+    const accepting = listeners.filter(
+        (each) => each.port === port && listenerAccepts(each.hostname, hostname),
+    );
+    return accepting.filter((listener) => accepting.every((other) => rank(other) <= rank(listener)));
 }
 
-/** Returns the planned listeners that will serve an existing host from a different secret than today. */
-function findMoves(before: readonly TlsListener[], after: readonly TlsListener[]): readonly TlsListener[] {
-    const moves = [...before, ...after].flatMap((host) => {
-        const [from, to] = [findListener(before, host), findListener(after, host)];
-        return from === undefined || to === undefined || from.secretId === to.secretId ? [] : [to];
+/** Returns the planned secrets that an existing host will depend on, and does not today. */
+function findMoves(
+    before: readonly ListenerSecret[],
+    after: readonly ListenerSecret[],
+): readonly ListenerSecret[] {
+    return [...before, ...after].flatMap((host) => {
+        const from = listServing(before, host).map(({ secretId }) => secretId);
+        return listServing(after, host).filter(({ secretId }) => from.length > 0 && !from.includes(secretId));
     });
-    return [...new Set(moves)];
 }
 
 export interface WaitDecision {
@@ -142,20 +148,24 @@ export function decideWait(
     return { isAnnotated, logsWait: isAnnotated && (!keepsAnnotation || isStillBlocking), blocksGateway };
 }
 
-function isDeployed(before: readonly TlsListener[], { hostname, secret }: TlsListener): boolean {
+function isDeployed(before: readonly ListenerSecret[], { hostname, secret }: ListenerSecret): boolean {
     return before.some((listener) => listener.hostname === hostname && listener.secret === secret);
 }
 
 /** Warns of renamed listeners, whose routes stop serving even if the deployment waits. */
 export function findRenameWarnings(deployed: DeployedObjects, plan: GatewayPlan): readonly string[] {
     const { before, after } = compareListeners(deployed, plan);
-    return before.flatMap((oldListener) => {
+    const warnings = before.flatMap((oldListener) => {
         const successor = after.find(
-            ({ hostname, port }) => hostname === oldListener.hostname && port === oldListener.port,
+            ({ hostname, port, protocol }) =>
+                hostname === oldListener.hostname &&
+                port === oldListener.port &&
+                protocol === oldListener.protocol,
         );
         if (successor === undefined || after.some(({ name }) => name === oldListener.name)) return [];
         return [
             `The listener "${oldListener.name}" is now called "${successor.name}". Routes that are declared elsewhere with sectionName "${oldListener.name}" stop serving: before you deploy, give those routes a parentRef with the new name.`,
         ];
     });
+    return [...new Set(warnings)];
 }

@@ -9,6 +9,7 @@ const LIMITS = [
     // Addresses, hosts and namespaces
     "rules.*.ipRanges sourceAddresses boundCidrs egressCidrs vpcEndpointIds signInRegions hostnames pathPrefix",
     "permittedDnsDomains reservedNames namespaces namespaceLabels letsEncrypt.namespace vault.*.namespace",
+    "listeners.*.hostname tls.options",
     // What may keep a load balancer internal
     "GatewayTls.annotations addresses infrastructure infrastructure.annotations parametersRef",
     // Subjects

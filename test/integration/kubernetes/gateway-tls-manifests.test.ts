@@ -3,7 +3,14 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
 import type { KubernetesObject } from "../../../components/kubernetes/api/object";
 import { certificateValidator, type Validate } from "../../support/kubernetes/crds";
-import { LEAST, many, PLAIN, RULE, declareObjects } from "../../support/kubernetes/gateway-arguments";
+import {
+    LEAST,
+    many,
+    PLAIN,
+    RULE,
+    UNCERTIFIED,
+    declareObjects,
+} from "../../support/kubernetes/gateway-arguments";
 import { foundOrSkip } from "../../support/shared/skip";
 
 const declare = (changes: object) => declareObjects({ ...LEAST, ...changes });
@@ -56,6 +63,7 @@ describe("the objects of GatewayTls", function () {
         ["of the least arguments", {}, 2],
         ["of all arguments", EVERYTHING, 6],
         ["of very many listeners", { issuer: PLAIN, listeners: many(63), redirectHttp: true }, 68],
+        ["of listeners without certificates", UNCERTIFIED, 5],
         ["of wildcards", { issuer: PLAIN, listeners: [{ name: "all", hostname: "*.example.org" }] }, 2],
     ] as const) {
         it(`${what} are taken`, async () => {

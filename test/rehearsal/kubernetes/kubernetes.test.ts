@@ -13,6 +13,7 @@ import { choosePlugins, describeSubstitutes } from "../../../tools/pulumi/plugin
 import type { KubernetesClient } from "../../../tools/pulumi/plugins/kubernetes/client";
 import { asProperties, type Properties } from "../../../tools/pulumi/plugins/values";
 import { certificateDefinitions } from "../../support/kubernetes/crds";
+import { UNCERTIFIED } from "../../support/kubernetes/gateway-arguments";
 import { changesOf, OPENING, skipWherePlain, unprotectAndDestroy } from "../../support/shared/deployment";
 import { BUILDING, openKubernetes, type KubernetesGround } from "../../support/kubernetes/kubernetes";
 import { failureOf } from "../../support/shared/secrets";
@@ -284,6 +285,17 @@ describe("certificates at a Gateway", function () {
         assert.deepEqual(changesOf(await stack.up(declaring)), { update: 2 });
         assert.deepEqual(changesOf(await stack.up(saying(true))), { update: 2 });
         assert.deepEqual(await secrets(), SEPARATE);
+    });
+
+    it("has listeners without certificates, and a route to each, beside the redirect", async () => {
+        const all = { listeners: [...listeners, ...UNCERTIFIED.listeners], routes: UNCERTIFIED.routes };
+        const certificates = { "platform-tls": {} };
+        const mixed = { program: program({ ...all, certificates }, ["edge"]) };
+        await stack.up(mixed);
+        assert.deepEqual(changesOf(await stack.up(mixed)), {});
+        assert.ok(
+            await client.read({ ...gateway, kind: "UDPRoute", name: "udp", namespace: "infrastructure" }),
+        );
     });
 
     it("is gone after destroy", async () => {

@@ -49,6 +49,10 @@ const GATEWAY_API: Release = {
             "a424a0d6c953b162e71d1d97bb7e75012d8f1ac264e7274f2763d1b96ab39852",
         "gateway.networking.k8s.io_listenersets.yaml":
             "bf4d4b02564999b2558b96e31465129895db9b3a8adfb90adb9c80eac52a3a70",
+        "gateway.networking.k8s.io_tcproutes.yaml":
+            "d5104d0cf30e924f5e3c9e2e76abd46876401c34ca33b9e79321523eee78c7f6",
+        "gateway.networking.k8s.io_udproutes.yaml":
+            "4b80684c2bf8ef4b0a2a3ab45164ac9f96258fc69912645ff50ced595b0aa6de",
         "gateway.networking.k8s.io_tlsroutes.yaml":
             "bb8b67926e5d9652cbfd2e19063b7c1d9e78806c9dd671608f57baef2f2e3bbb",
     },

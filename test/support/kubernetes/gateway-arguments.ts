@@ -49,6 +49,34 @@ export const PLAIN = { name: "plain", kind: "ClusterIssuer" } as const;
 
 export const RULE = { service: "shop", port: 80 } as const;
 
+/** One listener of each kind that needs no certificate, and a route to each. */
+export const UNCERTIFIED = {
+    listeners: [
+        {
+            name: "plain",
+            protocol: "HTTP",
+            allowedRoutes: { matchExpressions: [{ key: "team", operator: "Exists" }] },
+        },
+        {
+            name: "through",
+            protocol: "TLS",
+            port: 8443,
+            hostname: "*.internal",
+            tls: { mode: "Passthrough" },
+        },
+        {
+            name: "tcp",
+            protocol: "TCP",
+            port: 53,
+            allowedRoutes: { namespaces: { from: "All" }, kinds: [{ kind: "TCPRoute" }] },
+        },
+        { name: "udp", protocol: "UDP", port: 53 },
+    ],
+    routes: Object.fromEntries(
+        ["plain", "through", "tcp", "udp"].map((listener) => [listener, { listener, rules: [RULE] }]),
+    ),
+} satisfies Partial<KnownArgs>;
+
 /** Listeners in great number. */
 export function many(count: number): { readonly name: string; readonly hostname: string }[] {
     return Array.from({ length: count }, (_, index) => ({

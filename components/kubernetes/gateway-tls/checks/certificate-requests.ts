@@ -17,7 +17,7 @@ import {
     type KeySpec,
 } from "../../api/private-keys";
 import { resolveCommonName, resolveDnsNames, resolveKey } from "../certificates";
-import type { SecretPlan } from "../secrets";
+import { getIssuer, type SecretPlan } from "../secrets";
 import { MAX_COMMON_NAME_BYTES } from "./certificate-schema";
 import type { KnownSettings } from "./gateway-schema";
 import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
@@ -46,13 +46,13 @@ type RequestCheck = (request: CertificateRequest) => Problem | undefined;
 
 export function listRequests(
     args: KnownSettings,
-    { listeners, declared }: SecretPlan,
+    { uses, declared }: SecretPlan,
 ): readonly CertificateRequest[] {
     return knownEntries(declared).map(([secretName, certificate]) => {
-        const issuer = certificate.issuer ?? args.issuer;
+        const issuer = getIssuer(args, certificate);
         const path = `certificates["${secretName}"]`;
         const issuerPath = certificate.issuer === undefined ? "issuer" : `${path}.issuer`;
-        const readDnsNames = () => resolveDnsNames(secretName, certificate, listeners);
+        const readDnsNames = () => resolveDnsNames(secretName, certificate, uses);
         return {
             secretName,
             issuer,

@@ -1,54 +1,68 @@
 /** Checks that each listener of a Gateway gets a certificate that covers it, and that its issuer can issue. */
 import { ifKnown, isGiven, knownEntries, refuseAll } from "../../../shared/arguments/rules";
 import { checkIssuerAllowsHost } from "../../api/issuer";
-import { certificateCovers, isSubdomain, listenerAccepts } from "../../api/names";
+import { certificateCovers, listenerAccepts } from "../../api/names";
 import { validateCertificateTiming } from "../renewal";
 import { listRequests, REQUEST_CHECKS } from "./certificate-requests";
+import { findHostNameProblem } from "./fields";
 import { checkOwnCertificates } from "./own-certificates";
-import type { PlanRule } from "../secrets";
-import { spellArgument } from "../../../../provider/shared/text/naming";
+import { getIssuer, type PlanRule } from "../secrets";
+import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 /** Without `certificates`, a default secret and a referenced one each get a Certificate, so their names must differ. */
-const checkListenerSecrets: PlanRule = (args, { listeners, gatewayName }, refuse) => {
+const checkListenerSecrets: PlanRule = (args, { uses }, refuse) => {
     if (args.certificates !== undefined) return;
-    const unnamed = listeners.filter((_, index) => args.listeners[index]?.tls?.certificateRefs === undefined);
-    for (const [index, listener] of listeners.entries()) {
-        const { name, secretName, hasOwnCertificate } = listener;
-        if (hasOwnCertificate) continue;
-        if (!unnamed.includes(listener)) {
-            const other = unnamed.find((each) => [each.name, each.secretName].includes(secretName));
-            if (other === undefined) continue;
-            const reason = `The listener "${other.name}" or its default secret has this name too. Use another name, or give that listener ${spellArgument("certificateRefs")} as well.`;
-            refuse(`listeners[${index}].tls.certificateRefs`, reason);
-        } else if (isSubdomain(gatewayName) && isSubdomain(name) && !isSubdomain(secretName)) {
-            const reason = `The name of the listener's secret would have ${secretName.length} characters, and Kubernetes allows 253. Use a shorter name.`;
-            refuse(`listeners[${index}].name`, reason);
-        }
+    const unnamed = uses.filter(({ index }) => args.listeners[index]?.tls?.certificateRefs === undefined);
+    for (const use of uses) {
+        const other = unnamed.find((each) => [each.name, each.secretName].includes(use.secretName));
+        if (use.hasOwnCertificate || unnamed.includes(use) || other === undefined) continue;
+        const reason = `The listener "${other.name}" or its default secret has this name too. Use another name, or give that listener ${spellArgument("certificateRefs")} as well.`;
+        refuse(`listeners[${use.index}].tls.certificateRefs`, reason);
     }
 };
 
-const checkIssuerLimits: PlanRule = ({ issuer }, { listeners, declared }, refuse) => {
+const checkIssuable: PlanRule = (args, { uses, declared }, refuse) => {
+    for (const [secret, certificate] of knownEntries(declared)) {
+        if (!isGiven(args, "issuer") && !isGiven(certificate, "issuer"))
+            refuse(
+                "issuer",
+                "It is missing. Set it to one of the issuers of CertIssuers, or to { name, kind }.",
+            );
+        const own = uses.filter(({ secretName }) => secretName === secret);
+        if (own.some((use) => isGiven(use, "hostname")) || certificate.dnsNames?.length) continue;
+        const reason = `The certificate in "${secret}" would have no names. Set a host name, or its ${spellArgument("dnsNames")} in ${nameArgument("certificates")}.`;
+        for (const { index } of own) refuse(`listeners[${index}].hostname`, reason);
+    }
+};
+
+const checkIssuerLimits: PlanRule = (args, { uses, declared }, refuse) => {
     const checkHost = (property: string, secret: string, host: string | undefined): void => {
         if (host === undefined || !isGiven(declared, secret)) return;
-        const reason = checkIssuerAllowsHost(declared[secret]?.issuer ?? issuer, host);
+        const reason = checkIssuerAllowsHost(getIssuer(args, declared[secret]), host);
         if (reason !== undefined) refuse(property, reason);
     };
-    for (const [index, listener] of listeners.entries())
-        if (!listener.hasOwnCertificate && !isGiven(declared[listener.secretName] ?? {}, "dnsNames"))
-            checkHost(`listeners[${index}].hostname`, listener.secretName, ifKnown(listener, "hostname"));
+    for (const use of uses) {
+        const host = ifKnown(use, "hostname");
+        if (
+            !use.hasOwnCertificate &&
+            !isGiven(declared[use.secretName] ?? {}, "dnsNames") &&
+            !findHostNameProblem(host ?? "")
+        )
+            checkHost(`listeners[${use.index}].hostname`, use.secretName, host);
+    }
     for (const [secret, { dnsNames }] of knownEntries(declared))
         for (const [index, host] of knownEntries(dnsNames))
             checkHost(`certificates["${secret}"].dnsNames[${index}]`, secret, host);
 };
 
-const checkDeclaredSecrets: PlanRule = ({ certificates }, { listeners }, refuse) => {
+const checkDeclaredSecrets: PlanRule = ({ certificates }, { uses }, refuse) => {
     if (certificates === undefined) return;
     const secrets = Object.keys(certificates);
     const remedy =
         secrets.length === 0
             ? "Declare it in certificates."
             : `Use one of those in certificates: ${secrets.join(", ")}.`;
-    for (const [index, { name, secretName, hasOwnCertificate }] of listeners.entries()) {
+    for (const { index, name, secretName, hasOwnCertificate } of uses) {
         if (hasOwnCertificate || secrets.includes(secretName)) continue;
         const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ${spellArgument("ownCertificate")}.`;
         refuse(`listeners[${index}].tls.certificateRefs`, reason);
@@ -57,14 +71,14 @@ const checkDeclaredSecrets: PlanRule = ({ certificates }, { listeners }, refuse)
     // With dnsNames, it can be issued before a listener uses it.
     for (const secret of secrets)
         if (
-            !listeners.some(({ secretName }) => secretName === secret) &&
+            !uses.some(({ secretName }) => secretName === secret) &&
             !ifKnown(certificates, secret)?.dnsNames?.length
         )
             refuse(`certificates["${secret}"]`, unused);
 };
 
-const checkCoverage: PlanRule = ({ certificates }, { listeners }, refuse) => {
-    for (const listener of listeners) {
+const checkCoverage: PlanRule = ({ certificates }, { uses }, refuse) => {
+    for (const listener of uses) {
         const [hostname, dnsNames] = [
             ifKnown(listener, "hostname"),
             certificates?.[listener.secretName]?.dnsNames,
@@ -85,9 +99,9 @@ const requestRules = REQUEST_CHECKS.map((check): PlanRule => (args, plan, refuse
     }
 });
 
-const checkTiming: PlanRule = ({ issuer }, { declared }, refuse) => {
+const checkTiming: PlanRule = (args, { declared }, refuse) => {
     for (const [secret, certificate] of knownEntries(declared)) {
-        const failures = validateCertificateTiming(certificate, certificate.issuer ?? issuer);
+        const failures = validateCertificateTiming(certificate, getIssuer(args, certificate));
         refuseAll(refuse, failures, `certificates["${secret}"]`);
     }
 };
@@ -95,6 +109,7 @@ const checkTiming: PlanRule = ({ issuer }, { declared }, refuse) => {
 export const CERTIFICATE_RULES = [
     checkListenerSecrets,
     checkOwnCertificates,
+    checkIssuable,
     checkIssuerLimits,
     checkDeclaredSecrets,
     checkCoverage,

@@ -50,55 +50,54 @@ export const annotationsField = mapOf(
     entryField(),
 );
 
-/** Source of the limits: GatewayInfrastructure and AnnotationValue in Gateway API 1.6. */
 export const infrastructureSchema = schemaFor<InfrastructureArgs>().fields({
-    labels: allowNoValue(labelMap.check(limitCount(8))),
-    annotations: mapOf(
-        keyField,
-        entryField(({ length }) =>
-            length > 4_096 ? "The value is too long. Use at most 4096 characters." : undefined,
-        ),
-    ).check(limitCount(16)),
+    labels: objectLabelsField,
+    annotations: annotationsField,
 });
 
-/** Refuses Gateway API's own form `{ namespaces }`: it would become an empty selector, which allows every namespace. */
+const SELECTOR_KEYS = ["matchLabels", "matchExpressions"];
+
+/** Refuses only what the API server would take for a wider selector than was meant, or would never get. */
 export const allowedNamespacesField = z.custom<string | object>().check(
     rule((allowed, refuse) => {
         if (allowed === "Same" || allowed === "All") return;
-        const labels = isObject(allowed) ? allowed.matchLabels : undefined;
-        if (!isObject(labels)) {
+        if (!isObject(allowed)) {
             refuse(
                 "",
                 `Use "Same", "All" or an object such as { ${spellArgument("matchLabels")}: { team: "shop" } }.`,
             );
             return;
         }
-        if (Object.keys(labels).length === 0)
+        const { namespaces, kinds: _, ...short } = allowed;
+        if (isObject(namespaces) && Object.values(short).some(Boolean))
             refuse(
-                "matchLabels",
-                'The selector is empty, which allows every namespace. Use "All" if that is what you want.',
+                "",
+                `Move the selector to ${spellArgument("namespaces.selector")}, or remove ${spellArgument("namespaces")}.`,
             );
-        for (const [key, value] of Object.entries(labels)) {
-            const reason =
-                (value ?? undefined) === undefined
-                    ? "This label has no value, and omitting it would allow more namespaces. Give it a value, or remove it."
-                    : labelMap.safeParse({ [key]: value }).error?.issues[0]?.message;
-            if (reason !== undefined) refuse(`matchLabels["${key}"]`, reason);
-        }
+        const [path, selector] = isObject(namespaces)
+            ? ["namespaces.selector.", namespaces.selector]
+            : ["", short];
+        if (!isObject(selector)) return;
+        const isEmpty = Object.values(selector).every((part) => Object.keys(part ?? {}).length === 0);
+        for (const key of Object.keys(selector))
+            if (!SELECTOR_KEYS.includes(key))
+                refuse(
+                    path + key,
+                    `Unknown argument. A selector has ${SELECTOR_KEYS.map(spellArgument).join(" and ")}.`,
+                );
+            else if (isEmpty)
+                refuse(
+                    path + key,
+                    'The selector is empty, which allows every namespace. Use "All" if that is what you want.',
+                );
+        for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
+            if ((value ?? undefined) === undefined)
+                refuse(
+                    `${path}matchLabels["${key}"]`,
+                    "This label has no value, and omitting it would allow more namespaces. Give it a value, or remove it.",
+                );
     }),
 );
-
-/** Limits the size of a list or a map. */
-export function limitCount(
-    max: number,
-    owner = "Gateway",
-    remedy = "Remove some.",
-): z.core.$ZodCheck<object> {
-    return rule((items, refuse) => {
-        const { length } = Object.keys(items);
-        if (length > max) refuse("", `A ${owner} allows at most ${max} entries, not ${length}. ${remedy}`);
-    });
-}
 
 function checkedValue<Value>(findProblem: (value: unknown) => string | undefined): z.ZodType<Value> {
     return z.custom<Value>().superRefine((value, context) => {

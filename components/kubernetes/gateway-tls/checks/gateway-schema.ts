@@ -1,6 +1,5 @@
 /** Defines the defaults and limits of GatewayTls's arguments that do not depend on the component's name. */
 import { z } from "zod";
-import { isIP } from "node:net";
 import { textField } from "../../../shared/arguments/fields";
 import { ifKnown, isGiven, knownEntries, refuseAll, refuseIf, rule } from "../../../shared/arguments/rules";
 import { mapOf, schemaFor, type Settings } from "../../../shared/arguments/schema";
@@ -11,13 +10,12 @@ import { isSubdomain } from "../../api/names";
 import { readinessFields } from "../../readiness";
 import { validateAnnotations } from "../annotations";
 import type { AddressArgs, GatewayTlsArgs, ParentGatewayArgs } from "../args";
-import { getRedirectPort, REDIRECT_LISTENER } from "../listeners";
+import { findRedirectListener, getPort, getRedirectPort, isManaged, REDIRECT_LISTENER } from "../listeners";
 import { certificateSchema, issuerSchema } from "./certificate-schema";
 import {
     allowedNamespacesField,
     annotationsField,
     infrastructureSchema,
-    limitCount,
     objectLabelsField,
     secretNameField,
 } from "./fields";
@@ -28,9 +26,6 @@ export type GatewayTlsSettings = Settings<GatewayTlsArgs, typeof gatewaySchema>;
 /** The settings with all outputs resolved. */
 export type KnownSettings = z.output<typeof gatewaySchema>;
 
-/** Gateway API's limits. */
-const MAX_LISTENERS = 64;
-const MAX_ADDRESSES = 16;
 const CLASS_REMEDY = 'Use the name of a GatewayClass in the cluster, such as "cilium".';
 /** Arguments that apply to a Gateway but not to a ListenerSet. */
 const GATEWAY_ONLY_ARGS = [
@@ -40,20 +35,6 @@ const GATEWAY_ONLY_ARGS = [
     "allowedListeners",
     "redirectHttp",
 ] as const;
-
-const addressSchema = schemaFor<AddressArgs>()
-    .fields({
-        type: z.string().default("IPAddress"),
-        value: textField(/./s, "The address is empty. Set one."),
-    })
-    .check(
-        rule(({ type, value }, refuse) => {
-            if (type === "IPAddress" && isIP(value) === 0)
-                refuse("value", 'Invalid IP address. Use an address such as "192.0.2.10".');
-            if (type === "Hostname" && !isSubdomain(value))
-                refuse("value", 'Invalid host name. Use a name such as "gateway.example.org".');
-        }),
-    );
 
 const routeNameField = textField(
     isSubdomain,
@@ -71,7 +52,7 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
             ),
             namespace: namespaceField,
         }),
-        addresses: z.array(addressSchema).check(limitCount(MAX_ADDRESSES)),
+        addresses: z.array(schemaFor<AddressArgs>().fields({ type: z.string().default("IPAddress") })),
         allowedListeners: allowedNamespacesField,
         issuer: issuerSchema,
         listeners: listenersSchema,
@@ -101,34 +82,31 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
         rule((args, refuse) => {
             const { listeners } = args;
             const port = getRedirectPort(args);
-            const count = listeners.length + (port === undefined ? 0 : 1);
-            const tooMany = `There are ${count} listeners, and a Gateway allows at most ${MAX_LISTENERS}, including the one for ${spellArgument("redirectHttp")}. Create a second Gateway.`;
-            if (count > MAX_LISTENERS) refuse("listeners", tooMany);
             if (port === undefined) return;
-            if (listeners.some((listener) => ifKnown(listener, "name") === REDIRECT_LISTENER))
+            if (!findRedirectListener(args) && listeners.some(({ name }) => name === REDIRECT_LISTENER))
                 refuse(
                     "listeners",
                     `"${REDIRECT_LISTENER}" is the name of the listener that redirects. Use another name for yours.`,
                 );
-            if (listeners.some((listener) => ifKnown(listener, "port") === port))
+            if (listeners.some((each) => getPort(each) === port && !["HTTP", "UDP"].includes(each.protocol)))
                 refuse(
                     "redirectHttp.port",
                     `Another listener already uses port ${port}. Use a separate port for the redirect.`,
                 );
-            if (listeners.every(({ protocol }) => protocol === "TLS"))
+            if (listeners.every(({ protocol }) => protocol !== "HTTPS"))
                 refuse(
                     "redirectHttp",
                     `There is no HTTPS listener to redirect to. Remove ${spellArgument("redirectHttp")}.`,
                 );
         }),
         rule(({ listeners, namespace }, refuse) => {
-            for (const [index, { tls }] of knownEntries(listeners)) {
-                const other = tls?.certificateRefs?.[0]?.namespace ?? namespace;
-                // A user-supplied secret may be in another namespace, if a ReferenceGrant allows it.
-                if (other === namespace || tls?.ownCertificate === true) continue;
-                const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager only issues into a Certificate's own namespace. Remove the secret's namespace.`;
-                refuse(`listeners[${index}].tls.certificateRefs[0].namespace`, reason);
-            }
+            // A user-supplied secret may be in another namespace, if a ReferenceGrant allows it.
+            for (const [index, { tls }] of knownEntries(listeners).filter(([, each]) => isManaged(each)))
+                for (const [place, { namespace: other = namespace }] of knownEntries(tls?.certificateRefs)) {
+                    if (other === namespace) continue;
+                    const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager only issues into a Certificate's own namespace. Remove the secret's namespace.`;
+                    refuse(`listeners[${index}].tls.certificateRefs[${place}].namespace`, reason);
+                }
         }),
         rule(({ issuer: shared, certificates, namespace }, refuse) => {
             const others = knownEntries(certificates).map(

@@ -1,82 +1,68 @@
 /** Defines the defaults and limits of a Gateway's listeners and routes. */
 import { z } from "zod";
-import { checkedText, textField } from "../../../shared/arguments/fields";
-import { ifKnown, isGiven, refuseIf, rule } from "../../../shared/arguments/rules";
+import { textField } from "../../../shared/arguments/fields";
+import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
 import { isObject } from "../../../shared/arguments/type-guards";
 import { formatUnquoteHint } from "../../../shared/arguments/validate-args";
 import { namespaceField } from "../../api/fields";
-import { isDnsLabel, isSubdomain } from "../../api/names";
-import type { CertificateRefArgs, ListenerArgs, ListenerTlsArgs, RouteArgs, RouteRuleArgs } from "../args";
-import { MAX_PER_ROUTE } from "../routes";
+import { isDnsLabel } from "../../api/names";
+import type { ListenerArgs, RouteArgs, RouteRuleArgs } from "../args";
+import { describeBinding, isManaged } from "../listeners";
 import {
     allowedNamespacesField,
     findDuplicates,
-    hostNamesField,
     findHostNameProblem,
     findPortProblem,
-    limitCount,
     portField,
-    secretNameField,
 } from "./fields";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
-const certificateRefSchema = schemaFor<CertificateRefArgs>().fields({
-    name: secretNameField,
-    namespace: namespaceField,
-    kind: checkedText((kind) =>
-        kind === "Secret"
-            ? undefined
-            : `The kind is ${JSON.stringify(kind)}, but cert-manager only writes secrets. Remove it.`,
-    ),
-    group: checkedText((group) =>
-        group === ""
-            ? undefined
-            : `The group is ${JSON.stringify(group)}, but secrets are in the core group, which is "". Remove it.`,
-    ),
-});
+const WEB_PROTOCOLS = ["HTTP", "HTTPS", "TLS"];
 
-const tlsSchema = schemaFor<ListenerTlsArgs>()
-    .fields({
-        mode: checkedText((mode) => {
-            if (mode === "Terminate") return undefined;
-            return mode === "Passthrough"
-                ? "With Passthrough, the Gateway uses no certificate. Remove it, or use another Gateway for this listener."
-                : `Invalid mode ${JSON.stringify(mode)}. Use "Terminate", or remove it.`;
-        }),
-        certificateRefs: z.array(certificateRefSchema).check(
-            rule(({ length }, refuse) => {
-                const reason = `There are ${length} secrets, but GatewayTls supports exactly one. Use one secret, or remove this for the default.`;
-                if (length !== 1) refuse("", reason);
-            }),
-        ),
-    })
-    .check(
-        refuseIf(
-            (tls) => tls.ownCertificate === true && !isGiven(tls, "certificateRefs"),
-            "certificateRefs",
-            `Required with ${spellArgument("ownCertificate")}. Set it to the secret with your certificate, such as [{ ${spellArgument("name")}: "bought" }].`,
-        ),
-    );
-
+/** The API server validates listeners. These rules are for what it accepts, or sees only after the certificates have changed. */
 const listenerSchema = schemaFor<ListenerArgs>()
     .fields({
-        hostname: checkedText((hostname) =>
-            hostname === ""
-                ? 'Missing hostname: the certificate needs one. Use the name that clients ask for, such as "shop.example.org".'
-                : findHostNameProblem(hostname),
-        ),
-        port: portField.default(443),
+        hostname: z.string(),
+        port: portField,
         protocol: z.string().default("HTTPS"),
-        tls: tlsSchema,
         allowedRoutes: allowedNamespacesField.default("Same"),
     })
     .check(
-        // As a field, an invalid name would stop the rules about certificates and routes, which all read it.
+        rule((listener, refuse) => {
+            const { protocol } = listener;
+            if (WEB_PROTOCOLS.includes(protocol)) return;
+            if (WEB_PROTOCOLS.includes(protocol.toUpperCase()))
+                refuse("protocol", `Use "${protocol.toUpperCase()}".`);
+            else if (!isGiven(listener, "port")) refuse("port", `${protocol} has no default port. Set one.`);
+        }),
+        rule((listener, refuse) => {
+            if (!isManaged(listener) || listener.hostname === undefined) return;
+            const problem = findHostNameProblem(listener.hostname);
+            if (problem !== undefined) refuse("hostname", problem);
+        }),
+        rule((listener, refuse) => {
+            const references = isManaged(listener) ? listener.tls?.certificateRefs : undefined;
+            if (references?.length === 0)
+                refuse(
+                    "tls.certificateRefs",
+                    "The list is empty. Add a secret, or remove it for the default.",
+                );
+            for (const [index, { group = "", kind = "Secret" }] of knownEntries(references))
+                if (group !== "" || kind !== "Secret")
+                    refuse(
+                        `tls.certificateRefs[${index}]`,
+                        `cert-manager only writes secrets. Remove its kind and group, or set ${spellArgument("ownCertificate")}.`,
+                    );
+        }),
         refuseIf(
-            ({ name }) => !isSubdomain(name),
-            "name",
-            'Invalid listener name. Use lower-case letters, digits and hyphens, such as "https".',
+            ({ tls = {} }) =>
+                tls.ownCertificate === true &&
+                !isGiven(tls, "certificateRefs") &&
+                !isGiven(tls, "options") &&
+                tls.mode !== "Passthrough",
+            "tls.certificateRefs",
+            `Required with ${spellArgument("ownCertificate")}. Set it to the secret with your certificate, such as [{ ${spellArgument("name")}: "bought" }].`,
         ),
     );
 
@@ -95,13 +81,10 @@ export const listenersSchema = z
         }),
         rule((listeners, refuse) => {
             const bindings = listeners
-                .filter((listener) => ifKnown(listener, "hostname") !== undefined)
-                .map(({ port, hostname }) => `${port} for "${hostname}"`);
+                .filter((listener) => !isGiven(listener, "hostname") || ifKnown(listener, "hostname"))
+                .map(describeBinding);
             for (const binding of findDuplicates(bindings))
-                refuse(
-                    "",
-                    `Two listeners use port ${binding}, and only one of them would serve. Remove one.`,
-                );
+                refuse("", `Two listeners are for ${binding}, and only one of them would serve. Remove one.`);
         }),
     );
 
@@ -123,30 +106,19 @@ export const redirectField = z.unknown().check(
     }),
 );
 
-const PATH_PATTERN = /^\/[A-Za-z0-9/\-._~!$&'()*+,;=:@%]*$/;
-const FORBIDDEN_PATH_PARTS = /\/\/|\/\.{1,2}(\/|$)|%2f/i;
-
 const ruleSchema = schemaFor<RouteRuleArgs>().fields({
     port: portField,
     service: textField(
         isDnsLabel,
         "Invalid service name. Use only its name: the service must be in the route's namespace.",
     ),
-    // It has no default here, because a TLSRoute must not have one.
-    pathPrefix: checkedText((path) =>
-        PATH_PATTERN.test(path) && !FORBIDDEN_PATH_PARTS.test(path)
-            ? undefined
-            : `Invalid path ${JSON.stringify(path.slice(0, 255))}. Begin with "/", without "//", "." and "..", such as "/api".`,
-    ),
 });
 
 export const routeSchema = schemaFor<RouteArgs>().fields({
     namespace: namespaceField,
-    hostnames: hostNamesField.check(limitCount(MAX_PER_ROUTE, "route", "Create a second route.")),
     rules: z.array(ruleSchema).check(
         rule((rules, refuse) => {
-            if (rules.length < 1 || rules.length > MAX_PER_ROUTE)
-                refuse("", `There are ${rules.length} rules. Use 1 to ${MAX_PER_ROUTE}.`);
+            if (rules.length === 0) refuse("", "The list is empty. Add at least one rule.");
             for (const path of findDuplicates(rules.map(({ pathPrefix = "/" }) => pathPrefix)))
                 refuse("", `Two rules are for "${path}", and only one of them would serve. Remove one.`);
         }),

@@ -2,13 +2,13 @@
 import type { PlanRule } from "../secrets";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
-export const checkOwnCertificates: PlanRule = (args, { listeners }, refuse) => {
+export const checkOwnCertificates: PlanRule = (args, { uses }, refuse) => {
     const { certificates } = args;
-    for (const [index, { name, secretName, secretNamespace, hasOwnCertificate }] of listeners.entries()) {
+    for (const { index, name, secretName, secretNamespace, hasOwnCertificate } of uses) {
         if (!hasOwnCertificate) continue;
         // cert-manager only writes this Gateway's secrets in the Gateway's namespace, so a secret elsewhere is safe.
         if (secretNamespace !== undefined && secretNamespace !== args.namespace) continue;
-        const conflictingListener = listeners.find(
+        const conflictingListener = uses.find(
             (listener) => listener.secretName === secretName && !listener.hasOwnCertificate,
         );
         if (certificates !== undefined && secretName in certificates) {

@@ -4,7 +4,7 @@ import { createChildReader, type Deployed } from "../../../shared/access/gains";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { listenerAccepts } from "../../api/names";
 import type { GatewayTlsArgs } from "../args";
-import { getHttpsPort, getRedirectPort } from "../listeners";
+import { ANY_HOST, getHttpsPort, getPort, getRedirectPort } from "../listeners";
 import { DEFAULT_HTTPS_PORT } from "../routes";
 import type { KnownSettings } from "./gateway-schema";
 import { spellArgument } from "../../../../provider/shared/text/naming";
@@ -43,7 +43,9 @@ export function findRedirectWarnings(args: KnownSettings): readonly string[] {
         ];
     // A Service or a load balancer may forward any port to a listener, which only the user knows.
     if (getHttpsPort(args) !== undefined) return [];
-    const https = args.listeners.filter(({ protocol }) => protocol === "HTTPS");
+    const https = args.listeners
+        .filter(({ protocol }) => protocol === "HTTPS")
+        .map((listener) => ({ hostname: listener.hostname ?? ANY_HOST, port: getPort(listener) }));
     const unserved = https.find(
         (host) =>
             !https.some(

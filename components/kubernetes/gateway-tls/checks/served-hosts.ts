@@ -6,21 +6,22 @@ import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issue
 import { certificateCovers, listenerAccepts } from "../../api/names";
 import { getAcmeIssuerName } from "../../cert-issuers/issuers/acme";
 import { readAnnotatedIssuer, locateTakeoverSteps } from "../annotations";
+import { ANY_HOST } from "../listeners";
 import type { GatewayPlan } from "../plan";
 import {
     certificateSchema,
     decideWait,
-    findListener,
+    listServing,
     gatewaySchema,
-    listTlsListeners,
-    type TlsListener,
+    listSecrets,
+    type ListenerSecret,
 } from "../secret-moves";
 import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
 const STAGING = getAcmeIssuerName("staging");
 
 /** A listener with its certificate. The user's own has no issuer, and is taken to cover its listeners. */
-interface Source extends TlsListener {
+interface Source extends ListenerSecret {
     readonly issuer: Issuer | undefined;
     readonly names: readonly string[];
     /** Whether cert-manager has created its Certificate from the Gateway's annotations. */
@@ -31,7 +32,7 @@ type Review = Readonly<{ failures: readonly CheckFailure[]; warnings: readonly s
 type Move = Readonly<{ host: string; from: Source; to: Source }>;
 
 const covers = (names: readonly string[], host: string) =>
-    names.some((name) => certificateCovers(name, host));
+    names.some((name) => name === ANY_HOST || certificateCovers(name, host));
 const listHosts = (sources: readonly Source[]) =>
     sources.flatMap(({ hostname, names }) => [hostname, ...names]);
 
@@ -44,26 +45,31 @@ function listSources(objects: readonly unknown[]): readonly Source[] {
         .flatMap((object) => gatewaySchema.safeParse(object).data ?? [])
         .flatMap((gateway) => {
             const annotations = gateway.metadata.annotations ?? {};
-            return listTlsListeners(gateway).map((listener, _, all) => {
-                const spec = specs.get(listener.secretId);
-                const issuer = spec?.issuerRef ?? readAnnotatedIssuer(annotations, listener.name);
-                const sharing = all.filter(({ secretId }) => secretId === listener.secretId);
-                return {
-                    ...listener,
-                    issuer,
-                    isAnnotated: spec === undefined && issuer !== undefined,
-                    names: spec?.dnsNames ?? sharing.map(({ hostname }) => hostname),
-                };
-            });
+            return listSecrets(gateway)
+                .filter(({ secret }) => secret !== "")
+                .map((listener, _, all) => {
+                    const spec = specs.get(listener.secretId);
+                    const issuer = spec?.issuerRef ?? readAnnotatedIssuer(annotations, listener.name);
+                    const sharing = all.filter(({ secretId }) => secretId === listener.secretId);
+                    return {
+                        ...listener,
+                        issuer,
+                        isAnnotated: spec === undefined && issuer !== undefined,
+                        names: spec?.dnsNames ?? sharing.map(({ hostname }) => hostname),
+                    };
+                });
         });
 }
 
 function listMoves(before: readonly Source[], after: readonly Source[]): readonly Move[] {
     const ports = [...new Set([...before, ...after].map(({ port }) => port))];
     return [...new Set(listHosts([...before, ...after]))].flatMap((host) => {
-        const listServing = (sources: readonly Source[]) =>
-            ports.flatMap((port) => findListener(sources, { hostname: host, port }) ?? []);
-        const [old, planned] = [listServing(before), listServing(after)];
+        const listUsed = (sources: readonly Source[]) =>
+            ports.flatMap((port) => {
+                const serving = listServing(sources, { hostname: host, port });
+                return serving.find(({ names }) => covers(names, host)) ?? serving[0] ?? [];
+            });
+        const [old, planned] = [listUsed(before), listUsed(after)];
         const onNewPort = planned.find((listener) => !old.some(({ port }) => port === listener.port));
         return old.flatMap((from) => {
             const to = planned.find(({ port }) => port === from.port) ?? onNewPort;
@@ -95,7 +101,8 @@ function checkReissue(
 function checkCertificate({ host, from, to }: Move): string | undefined {
     const lost = `lose TLS: the listener "${to.name}" accepts them, but its certificate is for other names.`;
     // A host that falls to a wider listener, which has no certificate for it, is removed on purpose.
-    if (!covers(to.names, host)) return listenerAccepts(from.hostname, to.hostname) ? lost : undefined;
+    if (!covers(to.names, host))
+        return host !== ANY_HOST && listenerAccepts(from.hostname, to.hostname) ? lost : undefined;
     const [old, planned] = [describeCertificate(from), describeCertificate(to)];
     const isKept = old === planned || (to.issuer === undefined && from.secretId === to.secretId);
     if (isKept || from.issuer?.name === STAGING) return undefined;

@@ -115,7 +115,7 @@ function findListenerProblem(
     if (cause !== undefined) {
         const isUnissued =
             cause.reason === "InvalidCertificateRef" &&
-            unissuedSecrets.includes(tls?.certificateRefs[0]?.name ?? "");
+            tls?.certificateRefs.some((secret) => unissuedSecrets.includes(secret.name)) === true;
         return toProblem(isUnissued ? "deferred" : "refused", cause, prefix);
     }
     const unready = conditions.find(

@@ -206,6 +206,12 @@ const GatewayTls: Sweep = {
             one({ allowedRoutes: "All" }),
             "shop.priv.example.org: routes from all namespaces",
         ],
+        "listeners.*.hostname": [
+            one({ protocol: "HTTP" }),
+            one({ protocol: "HTTP", hostname: undefined }),
+            "any host: routes from",
+        ],
+        "listeners.*.protocol": [{}, one({ protocol: "HTTP" }), "HTTP on port 80"],
         allowedListeners: [
             { allowedListeners: { matchLabels: { team: "shop", stage: "prod" } } },
             { allowedListeners: { matchLabels: { stage: "prod" } } },

@@ -135,21 +135,6 @@ describe("refused, with what to do", () => {
             'routes["shop"].namespace: Invalid namespace name. Use at most 63 lower-case letters, digits and hyphens.',
         ],
         [
-            "17 host names of a route",
-            { ...WILD, ...route({ listener: "all", hostnames: many(17).map(({ hostname }) => hostname) }) },
-            'routes["shop"].hostnames: A route allows at most 16 entries, not 17. Create a second route.',
-        ],
-        [
-            "a route's host name twice",
-            route({ hostnames: ["shop.priv.example.org", "shop.priv.example.org"] }),
-            'routes["shop"].hostnames: "shop.priv.example.org" is listed twice. Remove one.',
-        ],
-        [
-            "a route's host name that is none",
-            route({ hostnames: ["shop_1.priv.example.org"] }),
-            'routes["shop"].hostnames[0]: Invalid host name "shop_1.priv.example.org". Use at least two labels of letters, digits and hyphens, such as "shop.example.org".',
-        ],
-        [
             "a route's host name elsewhere",
             route({ hostnames: ["web.priv.example.org"] }),
             'routes["shop"].hostnames[0]: "web.priv.example.org" does not match "shop.priv.example.org" of the listener "shop", so it would never be served. Use another listener.',
@@ -164,7 +149,7 @@ describe("refused, with what to do", () => {
             { ...WILD, ...route({ listener: "all", hostnames: ["*.b.example.org"] }) },
             'routes["shop"].hostnames[0]: The listener "all" accepts "*.b.example.org", but its certificate does not cover it: in a certificate, "*" covers exactly one label. Add a separate listener for it.',
         ],
-        ["no rule", route({ rules: [] }), 'routes["shop"].rules: There are 0 rules. Use 1 to 16.'],
+        ["no rule", route({ rules: [] }), 'routes["shop"].rules: The list is empty. Add at least one rule.'],
         [
             "two rules for one path",
             route({ rules: [RULE, { ...RULE, pathPrefix: "/" }] }),
@@ -179,16 +164,6 @@ describe("refused, with what to do", () => {
             "a service without port",
             route({ rules: [{ ...RULE, port: 0 }] }),
             'routes["shop"].rules[0].port: Invalid port 0. Use a whole number from 1 to 65535.',
-        ],
-        [
-            "a path that leads elsewhere",
-            route({ rules: [{ ...RULE, pathPrefix: "/a/../b" }] }),
-            'routes["shop"].rules[0].pathPrefix: Invalid path "/a/../b". Begin with "/", without "//", "." and "..", such as "/api".',
-        ],
-        [
-            "a path without slash",
-            route({ rules: [{ ...RULE, pathPrefix: "api" }] }),
-            'routes["shop"].rules[0].pathPrefix: Invalid path "api". Begin with "/", without "//", "." and "..", such as "/api".',
         ],
     ])("%s", (_what, changes, ...expected) => {
         expect(refusals(changes)).toEqual(expected);

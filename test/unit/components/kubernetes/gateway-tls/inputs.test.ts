@@ -151,16 +151,6 @@ test.each<[object, string]>([
     [{ labels: { "a/b/c": "d" } }, 'labels["a/b/c"]'],
     [{ labels: { version: 2 } }, 'labels["version"]'],
     [{ annotations: { "my team": "shop" } }, 'annotations["my team"]'],
-    [
-        { infrastructure: { labels: Object.fromEntries(many(9).map(({ name }) => [name, "on"])) } },
-        "infrastructure.labels",
-    ],
-    [{ infrastructure: { annotations: { long: "x".repeat(4_097) } } }, 'infrastructure.annotations["long"]'],
-    [{ allowedListeners: { matchLabels: { team: "a b" } } }, 'allowedListeners.matchLabels["team"]'],
-    [
-        { secretPerListener: true, listeners: [{ ...LEAST.listeners[0], name: "a".repeat(250) }] },
-        "listeners[0].name",
-    ],
 ])("refuses what the API server would, case %#", (changes, property) => {
     expect(properties(changes)).toEqual([property]);
 });

@@ -28,8 +28,21 @@ test.each<[string, () => object]>([
         () => ({ infrastructure: { annotations: pulumi.output({ scheme: missing() }) } }),
     ],
     ["is not in any domain", () => one({ hostname: pulumi.output("shop.example.com") })],
-    // Only the inferred `secretPerListener` makes this name too long.
-    ["listener's secret would have", () => one({ name: "a".repeat(250) })],
+    ["hostname: The output has no value", () => one({ hostname: missing() })],
+    ["options: The output has no value", () => one({ tls: { options: missing() } })],
+    [
+        "values[0]: The output has no value",
+        () =>
+            one({
+                allowedRoutes: {
+                    matchExpressions: [{ key: "team", operator: "NotIn", values: [missing()] }],
+                },
+            }),
+    ],
+    [
+        "Give it as a plain string",
+        () => one({ protocol: "TLS", tls: { mode: pulumi.output("Passthrough") } }),
+    ],
 ])("refuses after the constructor: %s", async (message, change) => {
     await expect(declare(change)).rejects.toThrow(message);
 });

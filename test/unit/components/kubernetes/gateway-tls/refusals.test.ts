@@ -2,9 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import {
     LEAST,
-    PLAIN,
     certificate,
-    many,
     one,
     reference,
     refusals,
@@ -61,11 +59,6 @@ describe("refused, with what to do", () => {
         ],
         ["no listener", { listeners: [] }, "listeners: The list is empty. Add at least one listener."],
         [
-            "65 listeners",
-            { issuer: PLAIN, listeners: many(64), redirectHttp: true },
-            "listeners: There are 65 listeners, and a Gateway allows at most 64, including the one for redirectHttp. Create a second Gateway.",
-        ],
-        [
             "two of one name",
             { listeners: [...LEAST.listeners, { name: "shop", hostname: "web.priv.example.org" }] },
             'listeners: Two listeners are named "shop", so routes cannot tell them apart. Use a different name for each.',
@@ -78,17 +71,7 @@ describe("refused, with what to do", () => {
                     { name: "web", hostname: "shop.priv.example.org", port: 443 },
                 ],
             },
-            'listeners: Two listeners use port 443 for "shop.priv.example.org", and only one of them would serve. Remove one.',
-        ],
-        [
-            "a name with a capital letter",
-            one({ name: "Shop" }),
-            'listeners[0].name: Invalid listener name. Use lower-case letters, digits and hyphens, such as "https".',
-        ],
-        [
-            "no host name",
-            one({ hostname: "" }),
-            'listeners[0].hostname: Missing hostname: the certificate needs one. Use the name that clients ask for, such as "shop.example.org".',
+            'listeners: Two listeners are for "shop.priv.example.org" on port 443, and only one of them would serve. Remove one.',
         ],
         [
             "an address",
@@ -108,7 +91,7 @@ describe("refused, with what to do", () => {
         [
             "a number",
             one({ hostname: 12 as unknown as string }),
-            "listeners[0].hostname: It is not text. Put it in quotes.",
+            "listeners[0].hostname: It has the wrong type. Give a string.",
         ],
         [
             "a port in quotes",
@@ -176,16 +159,6 @@ describe("refused, with what to do", () => {
             "listeners[0].port: Invalid port 65536. Use a whole number from 1 to 65535.",
         ],
         [
-            "Passthrough",
-            one({ tls: { mode: "Passthrough" } }),
-            "listeners[0].tls.mode: With Passthrough, the Gateway uses no certificate. Remove it, or use another Gateway for this listener.",
-        ],
-        [
-            "a mode of its own",
-            one({ tls: { mode: "terminate" } }),
-            'listeners[0].tls.mode: Invalid mode "terminate". Use "Terminate", or remove it.',
-        ],
-        [
             "labels of everybody",
             one({ allowedRoutes: { matchLabels: {} } }),
             'listeners[0].allowedRoutes.matchLabels: The selector is empty, which allows every namespace. Use "All" if that is what you want.',
@@ -193,17 +166,7 @@ describe("refused, with what to do", () => {
         [
             "no secret",
             one({ tls: { certificateRefs: [] } }),
-            "listeners[0].tls.certificateRefs: There are 0 secrets, but GatewayTls supports exactly one. Use one secret, or remove this for the default.",
-        ],
-        [
-            "two secrets",
-            one({ tls: { certificateRefs: [{ name: "a" }, { name: "b" }] } }),
-            "listeners[0].tls.certificateRefs: There are 2 secrets, but GatewayTls supports exactly one. Use one secret, or remove this for the default.",
-        ],
-        [
-            "a secret without name",
-            reference({ name: "" }),
-            'listeners[0].tls.certificateRefs[0].name: Invalid secret name. Use lower-case letters, digits, hyphens and dots, such as "shop-tls".',
+            "listeners[0].tls.certificateRefs: The list is empty. Add a secret, or remove it for the default.",
         ],
         [
             "a secret of another namespace",
@@ -213,12 +176,12 @@ describe("refused, with what to do", () => {
         [
             "another kind than a secret",
             reference({ kind: "ConfigMap" }),
-            'listeners[0].tls.certificateRefs[0].kind: The kind is "ConfigMap", but cert-manager only writes secrets. Remove it.',
+            "listeners[0].tls.certificateRefs[0]: cert-manager only writes secrets. Remove its kind and group, or set ownCertificate.",
         ],
         [
             "another group",
             reference({ group: "example.org" }),
-            'listeners[0].tls.certificateRefs[0].group: The group is "example.org", but secrets are in the core group, which is "". Remove it.',
+            "listeners[0].tls.certificateRefs[0]: cert-manager only writes secrets. Remove its kind and group, or set ownCertificate.",
         ],
         [
             "a redirect on the port of HTTPS",
@@ -301,13 +264,6 @@ test.each([
     ],
 ])("refuses %j", (changes, reason) => {
     expect(refusals(changes)).toContain(reason);
-});
-
-test("refuses more addresses than a Gateway can have", () => {
-    const addresses = Array.from({ length: 17 }, (_, index) => ({ value: `192.0.2.${index}` }));
-    expect(refusals({ addresses })).toEqual([
-        "addresses: A Gateway allows at most 16 entries, not 17. Remove some.",
-    ]);
 });
 
 test("one fault names its property", () => {

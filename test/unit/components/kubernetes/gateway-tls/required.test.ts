@@ -14,15 +14,15 @@ const properties = (args: unknown): readonly string[] =>
 describe("GatewayTls without", () => {
     test("anything but a name", () => {
         expect(properties(undefined)).toEqual(["args"]);
-        expect(properties({})).toEqual(["namespace", "issuer", "listeners", "gatewayClassName"]);
+        expect(properties({})).toEqual(["namespace", "listeners", "gatewayClassName"]);
         expect(() => new GatewayTls("edge", {} as GatewayTlsArgs)).toThrow(
-            'GatewayTls "edge" is refused for 4 reasons:\n  - namespace: It is missing.',
+            'GatewayTls "edge" is refused for 3 reasons:\n  - namespace: It is missing.',
         );
     });
 
     test("an issuer, where CertIssuers has none of that name", () => {
         const issuers: Readonly<Record<string, GatewayTlsArgs["issuer"]>> = {};
-        const issuer = issuers["letsencrypt-prod"] as unknown as GatewayTlsArgs["issuer"];
+        const issuer = issuers["letsencrypt-prod"] as unknown as NonNullable<GatewayTlsArgs["issuer"]>;
         expect(() => new GatewayTls("edge", { ...LEAST, issuer, listeners: [...LEAST.listeners] })).toThrow(
             "- issuer: It is missing. Set it to one of the issuers of CertIssuers, or to { name, kind }.",
         );
@@ -32,7 +32,7 @@ describe("GatewayTls without", () => {
         [
             "parts of listeners",
             { listeners: [{}, undefined, "web"] },
-            ["listeners[0].name", "listeners[0].hostname", "listeners[1]", "listeners[2]"],
+            ["listeners[0].name", "listeners[1]", "listeners[2]"],
         ],
         ["a host name", { listeners: [{ name: "web" }] }, ["listeners[0].hostname"]],
         ["a list of listeners", { listeners: LEAST.listeners[0] }, ["listeners"]],
@@ -73,7 +73,8 @@ describe("GatewayTls without", () => {
             namespace: ["namespace"],
             gatewayName: none,
             gatewayClassName: ["gatewayClassName"],
-            issuer: ["issuer"],
+            // The only certificate has its own.
+            issuer: none,
             "issuer.name": ["issuer.name"],
             "issuer.kind": ["issuer.kind"],
             listeners: ["listeners"],

@@ -38,7 +38,7 @@ export const OMISSIBLE: Readonly<Record<string, string>> = {
     FederatedCredentials: `saml saml.formerMetadata saml.name saml.adoptArn saml.encryptedAssertions oidc oidc.adoptArn
         roles.*.description roles.*.adopt roles.*.maxSessionDuration roles.*.path roles.*.allowSessionTags
         roles.*.formerNames roles.*.tags roleNamePrefix deletionProtection tags allowLockout`,
-    GatewayTls: `gatewayClassName parentGateway parentGateway.namespace allowedListeners issuer.group
+    GatewayTls: `gatewayClassName parentGateway parentGateway.namespace allowedListeners issuer issuer.group
         issuer.namespace issuer.type issuer.limits issuer.limits.domains issuer.limits.allowWildcards
         issuer.limits.allowBareDomains issuer.limits.leafLifetime issuer.limits.shortestLifetime
         issuer.limits.allowClientAuth issuer.limits.allowSubdomains issuer.limits.keyType

@@ -62,7 +62,6 @@ test.each<[string, object, object, object]>([
     ["probably requires", {}, LONG, { requireCommonName: false }],
     ["bare domain", {}, one({ hostname: "priv.example.org" }), { allowBareDomains: true }],
     ["browsers cannot connect", { keyType: "ed25519" }, {}, { keyType: "any" }],
-    ["in a loop", {}, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
     ["soon after", { leafLifetime: "16d" }, certificate({ renewBefore: "15d" }), { leafLifetime: "90d" }],
     ["longer than 30d", { leafLifetime: "30d" }, certificate({ validity: "90d" }), { leafLifetime: "90d" }],
 ])("warns until the limits allow it: %s", (text, limits, changes, allowing) => {
@@ -90,9 +89,7 @@ test("a wildcard listener serves the hosts that its certificate lists, by a role
             renewBefore: "360h",
         }),
     };
-    expect(listWarnings({ ...args, ...route({ hostnames: dnsNames }) })).toEqual([
-        expect.stringContaining("any host that is not listed"),
-    ]);
+    expect(listWarnings({ ...args, ...route({ hostnames: dnsNames }) })).toEqual([]);
     expect(refusals({ ...args, ...route({ hostnames: ["wiki.priv.example.org"] }) })).toEqual([
         expect.stringContaining("does not cover it"),
     ]);
@@ -103,7 +100,7 @@ test("a wildcard listener serves the hosts that its certificate lists, by a role
 
 test("a certificate with names may exist before its listener", () => {
     const certificates = { "platform-tls": {}, next: { dnsNames: ["next.priv.example.org"] } };
-    expect(listWarnings({ certificates })).toEqual([expect.stringContaining("Unused certificate")]);
+    expect(listWarnings({ certificates })).toEqual([]);
 });
 
 describe("a deployment", () => {

@@ -10,11 +10,8 @@ import {
     WILD,
 } from "../../../../../support/kubernetes/gateway-arguments";
 
-test.each([
-    [{ gatewayName: "example.org" }, '"example.org" has a dot'],
-    [one({ hostname: "wiki" }), '"wiki" has no domain'],
-])("%j gets a warning", (changes, warning) => {
-    expect(parseAndPlan("edge", { ...LEAST, issuer: PLAIN, ...changes }).warnings.join()).toContain(warning);
+test.each([{ gatewayName: "example.org" }, one({ hostname: "wiki" })])("%j gets no warning", (changes) => {
+    expect(parseAndPlan("edge", { ...LEAST, issuer: PLAIN, ...changes }).warnings).toEqual([]);
 });
 
 test("a route's wildcard may be wider than its listener, but not beside it", () => {

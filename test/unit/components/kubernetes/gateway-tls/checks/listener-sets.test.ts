@@ -47,8 +47,6 @@ describe("listeners for another Gateway", () => {
 
     test.each([
         [{ matchLabels: {} }, /^allowedListeners\.matchLabels: The selector is empty/],
-        // Gateway API's own form, in a program without types.
-        [{ namespaces: { from: "Same" } }, /^allowedListeners: Use "Same", "All"/],
         [["team-a"], /^allowedListeners: Use "Same", "All"/],
     ])("are not admitted from everywhere by mistake: %j", (allowedListeners, expected) => {
         expect(refusals({ allowedListeners })).toEqual([expect.stringMatching(expected)]);
@@ -99,21 +97,4 @@ describe("a listener of TLS without HTTP", () => {
             "redirectHttp: There is no HTTPS listener to redirect to. Remove redirectHttp.",
         ]);
     });
-});
-
-test("listeners that share a certificate are told of, until the program says what it wants", () => {
-    const listeners = ["a", "b"].map((name) => ({ name, hostname: `${name}.priv.example.org` }));
-    const notes = (changes: object) => parseAndPlan("edge", { ...LEAST, listeners, ...changes }).warnings;
-    const named = listeners.map((listener) => ({
-        ...listener,
-        tls: { certificateRefs: [{ name: "both" }] },
-    }));
-    expect(notes({ listeners: named })).toEqual([expect.stringContaining('share the certificate in "both"')]);
-    expect(notes({ secretPerListener: false })).toEqual([]);
-    expect(notes({})).toEqual([]);
-    expect(notes({ certificates: { "platform-tls": {} } })).toEqual([
-        expect.stringContaining('share the certificate in "platform-tls"'),
-    ]);
-    expect(notes({ certificates: { "platform-tls": {} }, secretPerListener: false })).toEqual([]);
-    expect(notes({ listeners: [named[0], { ...named[1], port: 8443 }] })).toEqual([]);
 });

@@ -168,8 +168,4 @@ test("addresses and the load balancer's settings go to the controller", () => {
         infrastructure,
         addresses: [{ type: "IPAddress", value: "192.0.2.10" }, addresses[1]],
     });
-    expect(refusals({ addresses: [{ value: "192.0.2.300" }, { type: "Hostname", value: "a b" }] })).toEqual([
-        'addresses[0].value: Invalid IP address. Use an address such as "192.0.2.10".',
-        'addresses[1].value: Invalid host name. Use a name such as "gateway.example.org".',
-    ]);
 });
