@@ -214,7 +214,7 @@ for (const [product, findProgram] of [
                 [await works(job), await works(removed), await renews(removed), await renews(narrowed)],
                 [false, true, false, true],
             );
-            await api.ok("PUT", "sys/leases/revoke-prefix/auth/jwt-main/", { sync: true });
+            await api.ok("PUT", "sys/leases/revoke-prefix/auth/jwt-main", { sync: true });
             assert.deepEqual([await works(removed), await works(narrowed)], [false, false]);
         });
 

@@ -52,11 +52,11 @@ export function watchPolicyEdits(
 
 function listHolders({ people, clusters }: PlannedSettings) {
     const callers = clusters.flatMap(({ label, roles }) =>
-        roles.flatMap(({ role, subjects, policies }) => {
-            const names = listKnown(subjects).map((subject) => toServiceAccount(subject) ?? subject);
-            return (names.length > 0 ? names : [`role ${role}`]).map((name) => ({
+        roles.flatMap((role) => {
+            const names = listKnown(role.subjects).map((subject) => toServiceAccount(subject) ?? subject);
+            return (names.length > 0 ? names : [`role ${role.role}`]).map((name) => ({
+                ...role,
                 label: clusters.length > 1 ? `${name} of ${label}` : name,
-                policies,
             }));
         }),
     );

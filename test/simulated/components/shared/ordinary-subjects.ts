@@ -275,6 +275,17 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
         ProductionVault: { options: { outputs: () => ({ previous: [] }) } },
         TrustBundle: { others: [{ roots: otherTls.authorities }] },
         VaultAccess: {
+            programs: [{ namespaces: ["shop"], serviceAccount: "*" }, { subjects: ["runner"] }].map(
+                (who) => ({
+                    address: "https://vault.example.org:8200",
+                    workloads: {
+                        main: {
+                            issuer: "https://oidc.example.org",
+                            roles: { shop: { ...who, policies: ["shop"] } },
+                        },
+                    },
+                }),
+            ),
             options: {
                 outputs: ({ type }) => (type.endsWith(":AuthBackend") ? { accessor: "auth_0" } : undefined),
             },

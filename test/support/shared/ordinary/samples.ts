@@ -31,7 +31,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     ),
     ...each("renewBefore rotateBefore maxAge maxPruneAge", "4d"),
     ...each(
-        "timeout readyTimeout nodeTimeout refreshInterval reconcileEvery tokenTtl wrappingTtl overlap",
+        "timeout readyTimeout nodeTimeout refreshInterval reconcileEvery tokenTtl tokenMaxTtl wrappingTtl overlap",
         "30m",
     ),
     ...each("SshCertificates.validity deadServerLastContactThreshold", "10m"),
