@@ -677,6 +677,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                         kind: "table",
                         each: { kind: "list", each: { kind: "text" } },
                     },
+                    trust: {
+                        plain: true,
+                        kind: "object",
+                        of: { statements: { kind: "list", each: {} }, conditions: {} },
+                    },
                     formerNames: { plain: true, kind: "list", each: { kind: "text", plain: true } },
                     tags: { plain: true, kind: "table", each: { kind: "text" } },
                 },

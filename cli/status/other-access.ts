@@ -10,6 +10,7 @@ import type { ComponentAccess } from "../../provider/read-access";
 import { isFullyKnown, readCondition, type Gate } from "../../provider/shared/access/gate";
 import { matchesAny } from "../../provider/shared/access/patterns";
 import { formatCondition, listClauses } from "../../provider/shared/iam/clauses";
+import { namePrincipal } from "../../provider/shared/iam/statements";
 import { initializationSchema } from "../../provider/vault/initialization/inputs";
 import { parsePgpKey, readPgpName } from "../../provider/vault/initialization/pgp";
 import { WHOLE_STACK } from "./findings";
@@ -123,7 +124,7 @@ function describeTrust({ name, gate, list }: Component): Section | [] {
     const identify = (role: unknown, provider = "", subject = "*"): string =>
         JSON.stringify([
             role,
-            provider.replace(/^https:..|^.*?-provider./, ""),
+            namePrincipal(provider).replace(/^https:..|^.*?-provider./, ""),
             subject.replace(/^\?\*$/, "*"),
         ]);
     const listed = new Set(
@@ -136,7 +137,12 @@ function describeTrust({ name, gate, list }: Component): Section | [] {
         ),
     );
     const rows = list(":Role").flatMap((role) =>
-        listTrusted(role, (...caller) => listed.has(identify(role.outputs.name, ...caller))),
+        listTrusted(role, (principal, subject) =>
+            // The entry of an AWS principal has `aws:PrincipalArn` among its conditions.
+            listed.has(
+                identify(role.outputs.name, principal, subject?.startsWith("arn:") === true ? "*" : subject),
+            ),
+        ),
     );
     const unchecked = listUnread(list(":Role"));
     return rows.length + unchecked.length === 0 ? [] : { ...section, rows, unchecked };

@@ -58,7 +58,10 @@ const PUBLIC_ISSUERS: readonly (readonly [issuer: RegExp, pins: Pins])[] = [
     ],
 ];
 
-/** The attribute of a condition of an adopted role that no argument expresses, with its operator, key and values. */
+/** The attribute that an entry for a further principal has, unless strangers can meet its conditions. */
+export const TIED = "the limit to known callers";
+
+/** The attribute of a condition that is only compared as text, with its operator, key and values. */
 const CONDITION_TEXT = /^the condition (\S*String(?:Equals|Like)\w*) (\S+) (.*)$/;
 
 /** Returns what to report if a subject leaves the owner open and no claim pins it. It has no secret. */
@@ -66,17 +69,23 @@ export function findOpenSubjects({
     title,
     entries,
 }: Pick<Gate, "title" | "entries">): Record<"text" | "remedy", string> | undefined {
-    const subjects = entries
-        .flatMap(selectOpen)
-        .map(({ who, conditions, isSecret }) =>
-            isSecret === true ? "[secret]" : `${who} (role ${readCondition(conditions.role) ?? ""})`,
-        );
-    if (subjects.length === 0) return undefined;
+    const open = entries.flatMap(selectOpen);
+    const subjects = open.map(({ who, conditions, isSecret }) =>
+        isSecret === true ? "[secret]" : `${who} (role ${readCondition(conditions.role) ?? ""})`,
+    );
+    if (open.length === 0) return undefined;
+    const hasPrincipal = open.some(({ conditions }) => conditions.principal);
+    const cause = hasPrincipal
+        ? "nothing limits the callers to yours"
+        : "anyone can get a token from the issuer, and the owner is left open";
     return {
-        text: `${OPEN_TO_STRANGERS} at ${title}: anyone can get a token from the issuer, and the owner is left open in ${formatItems(subjects)}.`,
-        remedy: `Put ${formatPinning()}.`,
+        text: `${OPEN_TO_STRANGERS} at ${title}: ${cause} in ${formatItems(subjects)}.`,
+        remedy: `Put ${hasPrincipal ? TYING : formatPinning()}.`,
     };
 }
+
+const TYING =
+    "the callers' ARNs in the statement's Principal, or a condition such as aws:PrincipalOrgID in it";
 
 function formatPinning(): string {
     return `the owner's whole name in each subject, as in GitHub's "repo:example/*", or require the owner in ${nameArgument("claims")}: see "Public issuers" in ${locatePage("docs/reference/federated-credentials.md")}`;
@@ -108,7 +117,7 @@ export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRe
         items: [isSecret ? "[secret]" : who],
         // A short digest of a secret subject could be reversed by trying names, so its position stands for it.
         identity: isSecret ? [secretRevision, before.length, index] : conditions,
-        fix: `put ${formatPinning()}`,
+        fix: `put ${conditions.principal ? TYING : formatPinning()}`,
     }));
 }
 
@@ -143,6 +152,8 @@ export function admitsStrangers(issuer: string, required: readonly Clause[]): bo
 /** Returns the part of an entry in which no value pins the owner, if there is one. */
 function selectOpen(entry: Entry): Entry | [] {
     const { conditions } = entry;
+    // Releases up to 0.7.0 recorded a further principal without its conditions, and without the role's path.
+    if (conditions.principal) return conditions.rolePath && !conditions[TIED] ? entry : [];
     const issuer = toHost(readCondition(conditions.issuer) ?? "");
     const pins = listPins(issuer);
     // An entry has no subject if its role's trust policy could not be read. The gate lists that as unchecked.

@@ -18,6 +18,8 @@ import {
 import { matchesAny, parsePattern, patternsOverlap } from "../../../provider/shared/access/patterns";
 import type { Removal } from "../../../provider/shared/access/removals";
 import type { ReviewRequest } from "../../../provider/shared/access/review";
+import { TIED } from "../../../provider/aws/open-subjects";
+import { namePrincipal } from "../../../provider/shared/iam/statements";
 import { sortBy, sortDistinct } from "../../../provider/shared/group-by";
 import type { FederatedRoleArgs } from "./args";
 import type { SamlConditions, TrustConditions } from "./policies";
@@ -35,12 +37,18 @@ export type TrustedProvider =
 
 /** A role in IAM, with all that its trust policy depends on. Each former name is a role of its own. */
 export interface TrustingRole
-    extends TrustConditions, SamlConditions, Pick<FederatedRoleArgs, "path" | "adopt"> {
+    extends Omit<TrustConditions, "trust">, SamlConditions, Pick<FederatedRoleArgs, "path" | "adopt"> {
     readonly name: string;
     /** Patterns for the provider's clients that it admits. Default: all. */
     readonly clientIds?: readonly string[];
-    /** Whom it trusts in place of the provider. */
+    /** Another identity provider, which it trusts in place of the component's. */
+    readonly provider?: TrustedProvider;
+    /** Whom else it trusts in place of the provider, such as an account or a service. */
     readonly principal?: string;
+    /** Whether strangers can get in as that principal. Default: false. */
+    readonly isOpen?: boolean;
+    /** The ranges from which callers must come. Default: any. */
+    readonly addresses?: readonly string[];
     /** The conditions that are only compared as text. */
     readonly restrictions?: readonly string[];
     /** Whether one of the `restrictions` tests the subject. */
@@ -70,12 +78,12 @@ export function describeGate(
         id: "sign-in",
         title: `AWS sign-in "${name}"`,
         entries: sortedRoles.flatMap((role) =>
-            listEntries(role, provider).map((entry) =>
+            listEntries(role, role.provider ?? provider).map((entry) =>
                 // Nobody may use an adopted role, so it does not make up for the loss of the other roles.
                 role.adopt === true && hasOwnRole ? { ...entry, isAuxiliary: true } : entry,
             ),
         ),
-        protectBy: ["subject"],
+        protectBy: ["subject", ...(roles.some(({ addresses }) => addresses) ? ["address"] : [])],
         unknown: [
             ...Object.keys(documents).filter((argument) => documents[argument] === UNKNOWN),
             ...unknown,
@@ -90,7 +98,7 @@ export function describeGate(
                 .map((role) => `whom the trust policy of the adopted role ${role.name} admits`),
         ],
         fix: isOidc
-            ? "add the new subject, client ID or role beside the old one, deploy, and sign in with it before you remove the old one. For a new issuer, add a second FederatedCredentials with other role names."
+            ? `add the new subject, client ID or role beside the old one, deploy, and sign in with it before you remove the old one. For a new issuer, first add it to each role's ${nameArgument("trust.statements")}.`
             : `check that ${nameArgument("saml.metadata")} is from the right identity provider. Keep an old signing key in ${nameArgument("saml.formerMetadata")}, and a role's old name in ${nameArgument("formerNames")}, until the new one works. For a new provider, add a second FederatedCredentials with other role names.`,
         ...AWS_SIGN_IN_RECOVERY,
     };
@@ -98,24 +106,11 @@ export function describeGate(
 
 function listEntries(role: TrustingRole, provider: TrustedProvider): Entry[] {
     const { name, principal, clientIds, isUnread = false } = role;
-    if (principal !== undefined) {
-        const conditions = {
-            role: { equals: name },
-            protocol: { equals: "other" },
-            principal: { equals: principal },
-        };
-        return [
-            {
-                who: principal,
-                how: [[`as role ${name}`, "role"]],
-                groups: [name],
-                conditions,
-                isAuxiliary: true,
-            },
-        ];
-    }
     const isOidc = "oidc" in provider;
-    const parts = [requireProvider(provider, clientIds), ...(isUnread ? [] : listRequirements(role, isOidc))];
+    const parts = [
+        principal === undefined ? requireProvider(provider, clientIds) : requirePrincipal(principal, role),
+        ...(isUnread ? [] : listRequirements(role, !isOidc && principal === undefined)),
+    ];
     const conditions = Object.fromEntries(parts.flatMap((part) => Object.entries(part.conditions)));
     if (Object.values(conditions).some((condition) => listAlternatives(condition).length === 0)) return [];
     const toEntry = (who: string, caller: Requirement): Entry => ({
@@ -124,6 +119,13 @@ function listEntries(role: TrustingRole, provider: TrustedProvider): Entry[] {
         groups: [name],
         conditions: { role: { equals: name }, ...caller.conditions, ...conditions },
     });
+    if (principal !== undefined)
+        return [
+            {
+                ...toEntry(principal, { conditions: {}, how: [[`as role ${name}`, "role"]] }),
+                isAuxiliary: true,
+            },
+        ];
     if (!isOidc || isUnread) {
         const doubt: Phrase[] = isUnread ? [["by a trust policy that could not be read"]] : [];
         return [toEntry(`role ${name}`, { conditions: {}, how: [[`role ${name}`, "role"], ...doubt] })];
@@ -138,6 +140,15 @@ function listEntries(role: TrustingRole, provider: TrustedProvider): Entry[] {
     });
 }
 
+function requirePrincipal(principal: string, { isOpen = false }: TrustingRole): Requirement {
+    const conditions = {
+        protocol: { equals: "other" },
+        principal: principal === "*" ? { like: "*" } : { equals: namePrincipal(principal) },
+        ...(!isOpen && { [TIED]: { equals: APPLIES } }),
+    };
+    return { conditions, how: [] };
+}
+
 /**
  * Describes what the provider accepts: a token for one of the clients, or an assertion signed with one of the keys.
  * @param clientIds patterns for the clients that a role admits. Default: all.
@@ -149,10 +160,7 @@ function requireProvider(provider: TrustedProvider, clientIds?: readonly string[
         ids: readonly string[],
         common: Entry["conditions"],
     ): Requirement => {
-        const { conditions, how } = requireOneOf(
-            attribute,
-            ids.map((equals) => ({ equals })),
-        );
+        const { conditions, how } = requireOneOf(attribute, listPatterns(ids));
         return {
             conditions: { ...common, issuer: { equals: issuer }, ...conditions },
             how: [[`from ${issuer}`, "issuer"], ...how],
@@ -211,7 +219,7 @@ export function changesIdentityProvider(deployed: readonly Gate[], planned: read
 }
 
 /** Lists the role's path and each condition of its trust policy, except the subject. */
-function listRequirements(role: TrustingRole, isOidc: boolean): readonly Requirement[] {
+function listRequirements(role: TrustingRole, isSaml: boolean): readonly Requirement[] {
     const { path = "/", allowSessionTags = false, encryptedAssertions = false, signInRegions } = role;
     const {
         sessionNames = ["*"],
@@ -237,12 +245,20 @@ function listRequirements(role: TrustingRole, isOidc: boolean): readonly Require
         ...sortDistinct(Object.keys({ ...claims, ...excludedClaims }))
             .filter((claim) => claim !== "sub")
             .map((claim) => requireOneOf(claim, listPatterns(claims[claim], excludedClaims[claim]))),
+        ...(role.addresses
+            ? [
+                  requireOneOf(
+                      "address",
+                      role.addresses.map((within) => ({ within })),
+                  ),
+              ]
+            : []),
         ...restrictions.map((text): Requirement => ({
             conditions: { [text]: { equals: APPLIES } },
             how: [[text, text]],
         })),
     ];
-    if (isOidc) return common;
+    if (!isSaml) return common;
     return [
         ...common,
         ...(signInRegions ? [requireOneOf("signInRegion", listPatterns(["global", ...signInRegions]))] : []),
@@ -280,24 +296,25 @@ export function requirePresence(pattern: string): string {
 
 /**
  * Lists the roles whose exclusions newly rule out every token. They have no entry that the review could find fault with.
+ * @param roles the argument that has the exclusions, by role
  * @param existing the roles that are deployed
  */
 export function listClosedRoles(
     { deployed, planned }: ReviewRequest,
-    roles: readonly string[],
+    roles: ReadonlyMap<string, string>,
     existing: readonly string[],
 ): readonly Removal[] {
     const listOpen = (gates: readonly Gate[]) =>
         new Set(gates.flatMap(({ entries }) => entries.flatMap(({ groups = [] }) => groups)));
     const [before, after] = [listOpen(deployed), listOpen(planned)];
-    return (planned.every(isFullyKnown) ? roles : [])
+    return (planned.every(isFullyKnown) ? [...roles.keys()] : [])
         .filter((role) => !after.has(role) && (before.has(role) || !existing.includes(role)))
         .map((role) => ({
             kind: "subject",
             from: `the role "${role}"`,
-            items: [`each of its subjects: ${nameArgument("excludedClaims")} rules out every token`],
+            items: [`each of its subjects: ${nameArgument(roles.get(role) ?? "")} rules out every token`],
             identity: [],
-            fix: `take what the role is to admit out of ${nameArgument("excludedClaims")}`,
+            fix: `take what the role is to admit out of ${nameArgument(roles.get(role) ?? "")}`,
         }));
 }
 

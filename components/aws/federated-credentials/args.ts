@@ -55,6 +55,20 @@ export interface OidcTrustArgs {
     adoptArn?: string;
 }
 
+/** What a role's trust policy has besides the component's own statement, in IAM's form. */
+export interface FurtherTrustArgs {
+    /**
+     * Further statements, such as for an AWS principal, a service or a second issuer:
+     * `[{ Effect: "Allow", Principal: { Service: "ec2.amazonaws.com" }, Action: "sts:AssumeRole" }]`. Default: none.
+     */
+    statements?: pulumi.Input<pulumi.Input<object>[]>;
+    /**
+     * Added to the `Condition` of the component's own statement, and of no other:
+     * `{ IpAddress: { "aws:SourceIp": "192.0.2.0/24" } }`. Default: none.
+     */
+    conditions?: pulumi.Input<object>;
+}
+
 /** A role that people can assume after signing in. */
 export interface FederatedRoleArgs {
     /** What the role is for, in up to 1,000 characters. */
@@ -91,7 +105,7 @@ export interface FederatedRoleArgs {
     allowSessionTags?: boolean;
     /**
      * Patterns for the ID token's subject. Required with `oidc`, because otherwise every user of the OIDC client could
-     * assume the role.
+     * assume the role. A role that has `trust.statements` may omit it, and then trusts only those.
      */
     subjects?: pulumi.Input<pulumi.Input<string>[]>;
     /**
@@ -105,6 +119,8 @@ export interface FederatedRoleArgs {
      * unless `claims` requires it, for example with `["*"]`. Default: none.
      */
     excludedClaims?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
+    /** Whom else the role trusts, and on which further conditions. Tables and checks cover them. Default: none. */
+    trust?: FurtherTrustArgs;
     /**
      * Previous names of the role. Each remains a role with the same permissions. Remove a name once the identity
      * provider sends the new name for all users.

@@ -21,7 +21,7 @@ const PROVIDER_TYPE = "pulumi:providers:aws";
 const DEFAULT_PROVIDER = /^default(_\d|$)/;
 
 const ROLE: Deployer = {
-    identify: ({ conditions }) => (conditions.principal ? undefined : readCondition(conditions.role)),
+    identify: ({ conditions }) => readCondition(conditions.role),
     current: undefined,
     source: "sts:GetCallerIdentity",
     fix: `keep this role until \`pulumi up\` has run as the role that replaces it. To rename the role, list its old name in ${quoteArgument("formerNames")} until then`,

@@ -6,6 +6,7 @@ import {
     type PolicyDocument,
     type Statement,
 } from "../../shared/iam/policies";
+import { parseClauses, toIamCondition } from "../../../provider/shared/access/statements/conditions";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";
 import { nameArgument } from "../../../provider/shared/text/naming";
@@ -16,7 +17,13 @@ export const TRUST_STATEMENT_ID = "PeopleWhoSignedIn";
 /** The arguments of a role that affect its trust policy. */
 export type TrustConditions = Pick<
     pulumi.Unwrap<FederatedRoleArgs>,
-    "sessionNames" | "sourceIdentities" | "allowSessionTags" | "subjects" | "claims" | "excludedClaims"
+    | "sessionNames"
+    | "sourceIdentities"
+    | "allowSessionTags"
+    | "subjects"
+    | "claims"
+    | "excludedClaims"
+    | "trust"
 >;
 export type SamlConditions = Pick<pulumi.Unwrap<SamlTrustArgs>, "signInRegions" | "encryptedAssertions">;
 
@@ -60,9 +67,10 @@ export function buildOidcTrust(
     conditions: TrustConditions,
     clientIds: readonly string[],
 ): PolicyDocument {
+    if (conditions.subjects === undefined) return policyDocument(listFurther(conditions));
     // The ARN ends with `oidc-provider/<issuer>`.
     const issuer = providerArn.slice(providerArn.indexOf("/") + 1);
-    const { subjects = [], claims, excludedClaims = {} } = conditions;
+    const { subjects, claims, excludedClaims = {} } = conditions;
     const tests: Record<string, ConditionValues> = { StringEquals: { [`${issuer}:aud`]: clientIds } };
     const add = (patternsByClaim: ConditionValues, operator: string, quantifier: string): void => {
         for (const [claim, patterns] of Object.entries(patternsByClaim)) {
@@ -101,7 +109,20 @@ function buildTrustPolicy(
             },
         },
     };
-    return policyDocument([statement]);
+    const added = parseClauses(conditions.trust?.conditions) ?? [];
+    // The cast is safe: both parts are conditions.
+    const Condition = toIamCondition([...added, ...(parseClauses(statement.Condition) ?? [])]) as NonNullable<
+        Statement["Condition"]
+    >;
+    return policyDocument([
+        added.length > 0 ? { ...statement, Condition } : statement,
+        ...listFurther(conditions),
+    ]);
+}
+
+function listFurther({ trust }: TrustConditions): Statement[] {
+    // The cast is safe: they are only turned into JSON, or read by `listClauses`, which takes anything.
+    return (trust?.statements ?? []) as Statement[];
 }
 
 /** The actions that create a credential that never expires. */

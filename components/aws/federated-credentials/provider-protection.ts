@@ -10,6 +10,11 @@ import type { DeployedContext } from "../../shared/labels";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
+import type { CheckFailure } from "../../../provider/engine/resource";
+import { listClauses } from "../../../provider/shared/iam/clauses";
+import { nameArgument } from "../../../provider/shared/text/naming";
+import type { Existing } from "./adoption/existing";
+import type { Declared } from "./declared";
 import type { FederationSettings } from "./schema";
 
 /**
@@ -67,4 +72,26 @@ export function explainProtocolSwitch(
                 throw new PortcullisError({ code: error.code, problem: error.problem, remedy });
             }
         });
+}
+
+/**
+ * Refuses to delete the component's own provider in a move to another: while a statement trusts it, or it is protected.
+ * @param isProtected whether `deletionProtection` holds, with no lock-out confirmed
+ */
+export function checkReplacedProvider(
+    { roles, provider, isProviderKnown }: Declared,
+    { replacedArn }: Existing,
+    isProtected: boolean,
+): readonly CheckFailure[] {
+    if (replacedArn === undefined || !isProviderKnown) return [];
+    const isTrusted = roles.some(({ trust }) =>
+        listClauses({ Statement: trust?.statements }).some(
+            ({ effect, principal }) =>
+                effect === "Allow" &&
+                principal.endsWith(replacedArn.slice(replacedArn.lastIndexOf("-provider/"))),
+        ),
+    );
+    if (!isTrusted && !isProtected) return [];
+    const reason = `This change would delete the component's provider, which ${isTrusted ? `${nameArgument("trust.statements")} still trusts` : "other roles may trust"}. First deploy the former provider with ${nameArgument("existingArn", JSON.stringify(replacedArn))}, so that the stack lets go of it.`;
+    return [{ property: "oidc" in provider ? "oidc" : "saml", reason }];
 }

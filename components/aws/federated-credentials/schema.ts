@@ -44,6 +44,9 @@ const NOT_OWNED = `It has no effect with ${quoteArgument("existingArn")}, which 
 const ANY_SUBJECT =
     "Anyone with an account at the issuer could assume the role. List the token subjects that may assume it.";
 
+const OWN_CONDITIONS = [...CLAIM_MAPS, "sessionNames", "sourceIdentities", "allowSessionTags"] as const;
+const NO_OWN_STATEMENT = `Without it, the role's other conditions have no effect: they do not apply to ${quoteArgument("trust.statements")}. List the subjects, or move the conditions into those statements.`;
+
 /** IAM also allows a comma, which would split the SAML attribute. */
 const nameField = textField(
     /^[\w+=.@-]{1,64}$/,
@@ -196,7 +199,20 @@ export const createFederationSchema = (name: string, given: FederatedCredentials
                     ? ANY_SUBJECT
                     : `Only OpenID Connect tokens have a subject. Use ${spellArgument("sessionNames")} instead.`;
                 for (const [label, role] of knownEntries(args.roles)) {
-                    if (isGiven(role, "subjects") !== isOidc) refuse(`roles["${label}"].subjects`, reason);
+                    const trust = ifKnown(role, "trust");
+                    const hasOwnStatement = !isOidc || isGiven(role, "subjects");
+                    if (
+                        isGiven(role, "subjects")
+                            ? !isOidc
+                            : isOidc && !(trust && isGiven(trust, "statements"))
+                    )
+                        refuse(`roles["${label}"].subjects`, reason);
+                    else if (
+                        !hasOwnStatement &&
+                        (OWN_CONDITIONS.some((key) => isGiven(role, key)) ||
+                            (trust && isGiven(trust, "conditions")))
+                    )
+                        refuse(`roles["${label}"].subjects`, NO_OWN_STATEMENT);
                     if (
                         ifKnown(role, "permissionsBoundary") === "" &&
                         !isPlain(given.roles[label]?.permissionsBoundary)

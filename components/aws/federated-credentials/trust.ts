@@ -1,7 +1,10 @@
 /** Reads the arguments that decide whom the roles trust, any part of which may be unknown. */
+import { hasUnknown } from "../../../provider/engine/inputs";
 import { mapValues } from "../../../provider/shared/group-by";
 import { isObject } from "../../shared/arguments/type-guards";
 import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
+import type { PolicyDocument } from "../../shared/iam/policies";
+import type { TrustedProvider } from "./access";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
 import { buildOidcTrust, buildSamlTrust, type SamlConditions, type TrustConditions } from "./policies";
 
@@ -27,7 +30,7 @@ export function selectTrust({ saml, oidc, roles }: FederatedCredentialsArgs): Pa
 }
 
 export function selectConditions(role: FederatedRoleArgs): Pick<FederatedRoleArgs, keyof TrustConditions> {
-    return pick(role, [...ROLE_LISTS, ...CLAIM_MAPS, "allowSessionTags"]);
+    return pick(role, [...ROLE_LISTS, ...CLAIM_MAPS, "allowSessionTags", "trust"]);
 }
 
 function pick<Args extends object, Key extends keyof Args>(args: Args, keys: Key[]): Pick<Args, Key> {
@@ -77,34 +80,34 @@ export function readKnownOidc(oidc: Partly<OidcTrustArgs>): { issuer: string; cl
 export function listUnknownArguments({ saml, oidc, roles }: PartlyKnownTrust): string[] {
     const list = (prefix: string, args: object = {}): string[] =>
         Object.entries(args)
-            .filter(([, value]) =>
-                [isObject(value) ? Object.values(value) : value]
-                    .flat(2)
-                    .some((part) => !["string", "boolean"].includes(typeof part)),
-            )
+            .filter(([, value]) => hasUnknown(value))
             .map(([key]) => `${prefix}.${key}`);
     const ofRoles = Object.entries(roles).flatMap(([name, role]) => list(`roles["${name}"]`, role));
     return [...list("saml", saml), ...list("oidc", oidc), ...ofRoles.sort()];
 }
 
-/** Returns the least length of each role's trust policy, with a placeholder for the account. */
+/** Builds a role's trust policy with a placeholder for the account. */
+export function draftTrustPolicy(
+    provider: TrustedProvider,
+    role: TrustConditions & SamlConditions,
+): PolicyDocument {
+    const prefix = "arn:aws:iam::000000000000:";
+    if ("samlName" in provider)
+        return buildSamlTrust(`${prefix}saml-provider/${provider.samlName}`, role, role);
+    const { issuer, clientIds } = provider.oidc;
+    return buildOidcTrust(`${prefix}oidc-provider/${issuer.slice("https://".length)}`, role, clientIds);
+}
+
+/** Returns the least length of each role's trust policy. */
 export function estimateTrustLengths(
     componentName: string,
     { saml, oidc, roles }: PartlyKnownTrust,
 ): (readonly [role: string, length: number])[] {
-    const prefix = "arn:aws:iam::000000000000:";
-    const [name = componentName] = listKnownTexts([ifKnown(saml, "name")]);
-    const [pages, { issuer, clientIds }] = [readKnownSaml(saml), readKnownOidc(oidc ?? {})];
-    const buildTrust = (conditions: TrustConditions): object =>
-        oidc === undefined
-            ? buildSamlTrust(`${prefix}saml-provider/${name}`, conditions, pages)
-            : buildOidcTrust(
-                  `${prefix}oidc-provider/${issuer.slice("https://".length)}`,
-                  conditions,
-                  clientIds,
-              );
+    const [samlName = componentName] = listKnownTexts([ifKnown(saml, "name")]);
+    const provider = oidc === undefined ? { samlName } : { oidc: readKnownOidc(oidc) };
     return knownEntries(roles).map(([role, args]) => [
         role,
-        JSON.stringify(buildTrust(readKnownConditions(args))).length,
+        JSON.stringify(draftTrustPolicy(provider, { ...readKnownConditions(args), ...readKnownSaml(saml) }))
+            .length,
     ]);
 }

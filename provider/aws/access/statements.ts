@@ -61,8 +61,17 @@ const TYING_KEY =
     /^aws:(principal(account|arn|org\w+|servicename\w*)|source(account|arn|org\w+|owner|vpce?|vpcarn|ip)|vpce(account|org\w+)|userid)$|:(calleraccount|dataaccesspointa\w+|callerarn)$/i;
 
 function isOpen(right: Right): boolean {
-    if (!isStatement(right)) return false;
-    const { callers, conditions } = splitClauses(right);
+    return isStatement(right) && isOpenTo(splitClauses(right));
+}
+
+/** Returns whether strangers meet the conditions. Without `callers`, the statement is about anybody. */
+export function isOpenTo({
+    callers,
+    conditions,
+}: {
+    readonly callers: readonly string[] | undefined;
+    readonly conditions: readonly Clause[];
+}): boolean {
     const required = conditions.filter(({ operator }) => !/Not|Null|IfExists|ForAll/.test(operator));
     const isTied = ({ key, values }: Clause): boolean =>
         TYING_KEY.test(key) && !values.some((value) => /^(\*|0\.0\.0\.0\/0|::\/0)$/.test(value));

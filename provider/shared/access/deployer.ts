@@ -55,10 +55,18 @@ export function findAffectedDeployers(
         const ways = change.before.filter((entry) => identity !== undefined && identify(entry) === identity);
         const [way] = ways;
         if (way === undefined || !affected.has(identity)) return [];
-        const isLockedOut = ways.every((entry) => change.lost.includes(entry));
+        // A further principal, such as a service, does not make up for the loss of every sign-in.
+        const signIns = ways.filter(({ conditions }) => conditions.principal === undefined);
+        const isLockedOut = (signIns.length > 0 ? signIns : ways).every((entry) =>
+            change.lost.includes(entry),
+        );
         // Nothing shows by which of its subjects Pulumi has signed in, and the new one has never worked.
         const isReplaced = [change.lost, change.gained].every((entries) =>
-            entries.some((entry) => identify(entry) === identity && readSubject(entry) !== undefined),
+            entries.some(
+                (entry) =>
+                    identify(entry) === identity &&
+                    (readSubject(entry) ?? entry.conditions.principal) !== undefined,
+            ),
         );
         const name = isHidden(way) ? "[secret]" : getName(way);
         if (isUnknown)

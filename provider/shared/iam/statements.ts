@@ -25,11 +25,14 @@ function toCondition({ Principal, NotPrincipal, Condition, ...rest }: Properties
 }
 
 function namePrincipals(principal: unknown): readonly string[] {
-    return listPrincipals(principal).map((each) =>
-        each
-            .replace(/^(?:arn:[\w-]+:iam::)?(\d{12})(?::root)?$/, "account $1")
-            .replace(/^arn:[\w-]+:iam::\d+:oidc-provider\//, ""),
-    );
+    return listPrincipals(principal).map(namePrincipal);
+}
+
+/** The name is the same for an account's ID and its ARN, to which IAM rewrites the ID. */
+export function namePrincipal(principal: string): string {
+    return principal
+        .replace(/^(?:arn:[\w-]+:iam::)?(\d{12})(?::root)?$/, "account $1")
+        .replace(/^arn:[\w-]+:iam::\d+:oidc-provider\//, "");
 }
 
 export function splitClauses(statement: Statement) {

@@ -6,7 +6,7 @@ import { joinNames } from "../../../../provider/shared/text/join-names";
 import type { Evidence } from "../../../shared/access/facts";
 import { isObject } from "../../../shared/arguments/type-guards";
 import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "../access";
-import type { Declared } from "../declared";
+import { listDeclaredWays, type Declared } from "../declared";
 import { filterRoles, findProvider, listMissingKeys, readProvider, readRole } from "../deployed-access";
 import {
     compareBoundary,
@@ -15,13 +15,13 @@ import {
     compareOthersClients,
     compareProvider,
     compareRole,
-    compareTrust,
+    compareWays,
     listLostTags,
     toRemoval,
 } from "./differences";
 import type { Existing } from "./existing";
 import { addDeployedRights, readInlinePolicies } from "../rights";
-import { listKnownTexts } from "../trust";
+import { draftTrustPolicy, listKnownTexts } from "../trust";
 import { nameArgument } from "../../../../provider/shared/text/naming";
 
 type Policies = Readonly<Record<string, unknown>>;
@@ -41,7 +41,7 @@ export function describePlanned(name: string, declared: Declared, existing: Exis
             ? selectProvider(declared, existing)
             : declared.provider;
     const ways = roles.flatMap((role): readonly TrustingRole[] => {
-        if (!role.adopt) return [role];
+        if (!role.adopt) return listDeclaredWays(role, declared.provider);
         // The policy would reveal an argument that is secret.
         const properties = role.isKnown ? existing.roles.get(role.name)?.properties : undefined;
         return readRole(role.name, properties ?? {}, provider).map((way) => ({ ...way, adopt: true }));
@@ -137,7 +137,7 @@ export function listRemovals(declared: Declared, existing: Existing, policies: P
     ];
 }
 
-/** Warns about the arguments that `adopt` keeps from taking effect, and the conditions that AWS cannot test. */
+/** Warns about the arguments that `adopt` keeps from taking effect. */
 export function listAdoptionWarnings(
     declared: Declared,
     existing: Existing,
@@ -147,19 +147,12 @@ export function listAdoptionWarnings(
         const { properties, tags } = existing.roles.get(role.name) ?? {};
         if (!role.adopt || !role.isKnown || properties?.assumeRolePolicy === undefined) return [];
         const [provider, boundary = ""] = [selectProvider(declared, existing), boundaries[role.name]];
-        // The program only adds what none of the policy's statements has.
-        const [added = [[role.subjects ? "subjects" : "saml", ""] as const], ...others] = readRole(
-            role.name,
-            properties,
-            provider,
-        )
-            .filter(({ principal }) => principal === undefined)
-            .map((way) => compareTrust(role, way));
+        const added = compareWays(
+            listDeclaredWays(role, declared.provider),
+            readRole(role.name, properties, provider),
+        );
         const names = new Set([
-            ...compareRole(properties, role, provider, tags).map(([argument]) => argument),
-            ...added
-                .filter(([, text]) => others.every((each) => each.flat().includes(text)))
-                .map(([argument]) => argument),
+            ...[...compareRole(properties, role, provider, tags), ...added].map(([argument]) => argument),
             (role.description ?? "") === (properties.description ?? "") ? "" : "description",
             hasUnknown(boundary) || boundary === (properties.permissionsBoundary ?? "")
                 ? ""
@@ -168,13 +161,21 @@ export function listAdoptionWarnings(
         ]);
         names.delete("");
         const list = [...names].sort().map((argument) => nameArgument(argument));
-        const missing = listMissingKeys(properties, provider);
-        return [
-            list.length > 0 &&
-                `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`,
-            missing.length > 0 &&
-                `AWS cannot test ${joinNames(missing)} in the trust policy of the role "${role.name}". It treats such a key as missing, so its condition holds for every sign-in or for none. Say what was meant in the role's arguments, and remove ${nameArgument("adopt")}.`,
-        ].filter((text) => text !== false);
+        if (list.length === 0) return [];
+        return `The role "${role.name}" differs from the program in ${joinNames(list)}. While it has ${nameArgument("adopt")}, the role stays as it is, and such arguments have no effect. After this deployment, a preview without ${nameArgument("adopt")} shows each difference.`;
+    });
+}
+
+/** Warns about the conditions that AWS cannot test, in an adopted trust policy or in `trust`. */
+export function listUntestable({ roles, provider }: Declared, existing: Existing): readonly string[] {
+    return roles.flatMap((role) => {
+        const adopted =
+            role.adopt && role.isKnown && existing.roles.get(role.name)?.properties.assumeRolePolicy;
+        const missing = listMissingKeys(
+            role.adopt ? adopted : role.trust && draftTrustPolicy(provider, role),
+        );
+        if (missing.length === 0) return [];
+        return `AWS cannot test ${joinNames(missing)} in the trust policy of the role "${role.name}". It treats such a key as missing, so its condition holds for every sign-in or for none. Say what was meant with a claim that it can test${role.adopt ? `, and remove ${nameArgument("adopt")}` : ""}.`;
     });
 }
 

@@ -3,12 +3,13 @@ import { hasUnknown } from "../../../../provider/engine/inputs";
 import { matchesAny } from "../../../../provider/shared/access/patterns";
 import type { Removal } from "../../../../provider/shared/access/removals";
 import { parseDuration } from "../../../../provider/shared/duration";
+import { namePrincipal } from "../../../../provider/shared/iam/statements";
 import { isObject } from "../../../shared/arguments/type-guards";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import { listCredentials, requirePresence, type TrustedProvider, type TrustingRole } from "../access";
-import type { DeclaredRole } from "../declared";
-import { readProvider, readRole, type Properties } from "../deployed-access";
+import { listDeclaredWays, type DeclaredRole } from "../declared";
+import { nameProvider, readProvider, readRole, type Properties } from "../deployed-access";
 import type { ExistingRole } from "./existing";
 import { readInlinePolicies } from "../rights";
 import { nameArgument } from "../../../../provider/shared/text/naming";
@@ -16,7 +17,7 @@ import { nameArgument } from "../../../../provider/shared/text/naming";
 /** What is lost, after the argument that would keep it. That is empty if no argument can. */
 export type Difference = readonly [argument: string, lost: string];
 
-const PUBLIC_ITEM = /^the (principal|action|path|longest|description|tag) /;
+const PUBLIC_ITEM = /^the (action \S+$|(path|longest|description|tag) )/;
 
 export function compareProvider(properties: Properties, planned: TrustedProvider, tags: unknown): Removal {
     const existing = readProvider(properties);
@@ -67,8 +68,8 @@ export function compareOthersClients(
     const admits = (role: Properties, provider: TrustedProvider): boolean =>
         "oidc" in provider &&
         readRole("", role, provider).some(
-            ({ principal, clientIds = ["*"] }) =>
-                !principal && provider.oidc.clientIds.some((id) => matchesAny(clientIds, id)),
+            ({ principal, provider: other, clientIds = ["*"] }) =>
+                !principal && !other && provider.oidc.clientIds.some((id) => matchesAny(clientIds, id)),
         );
     const names = roles
         .filter((role) => admits(role, before) && !admits(role, after))
@@ -90,11 +91,13 @@ export function compareRole(
     const { description, path = "/", maxSessionDuration: seconds = 3_600 } = properties;
     const clientIds = "oidc" in provider ? provider.oidc.clientIds : [];
     return [
-        ...readRole(declared.name, properties, provider).flatMap((way) =>
-            compareTrust(
-                { ...way, clientIds: clientIds.filter((id) => matchesAny(way.clientIds ?? ["*"], id)) },
-                declared,
+        ...compareWays(
+            readRole(declared.name, properties, provider).map((way) =>
+                nameTrusted(way)
+                    ? way
+                    : { ...way, clientIds: clientIds.filter((id) => matchesAny(way.clientIds ?? ["*"], id)) },
             ),
+            listDeclaredWays(declared, provider),
         ),
         ...listIf(path !== (declared.path ?? "/"), "path", `the path ${String(path)}`),
         ...listIf(
@@ -155,17 +158,43 @@ export function toRemoval(from: string, found: readonly Difference[], isSecret =
 function chooseFix([argument, lost]: Difference): string {
     if (lost === "access with the subject *")
         return "a role must list its subjects, so list all that use this one, and confirm the loss of any other";
-    if (lost.startsWith("the principal "))
-        return `keep a further principal on a role of its own, or leave ${nameArgument("adopt", "true")} on this one`;
     return argument === ""
-        ? `leave ${nameArgument("adopt", "true")} on a role that needs a condition or a statement for which there is no argument`
+        ? `leave ${nameArgument("adopt", "true")} on the role`
         : "declare what the role has, in the argument that is named";
 }
 
+/** Names whom a way trusts in place of the component's provider. */
+function nameTrusted({ principal, provider }: TrustingRole): string | undefined {
+    return provider ? nameProvider(provider) : principal && namePrincipal(principal);
+}
+
+/** Compares each subject of each way with the most similar of the other ways for the same principal. */
+export function compareWays(
+    ways: readonly TrustingRole[],
+    others: readonly TrustingRole[],
+): readonly Difference[] {
+    const parts = ways.flatMap(
+        (way) => way.subjects?.map((subject) => ({ ...way, subjects: [subject] })) ?? way,
+    );
+    return parts.flatMap((way): readonly Difference[] => {
+        if (way.isUnread === true) return [["", "its trust policy, which could not be read"]];
+        const trusted = nameTrusted(way);
+        const [fewest] = others
+            .filter((other) => nameTrusted(other) === trusted)
+            .map((other) => compareTrust(way, other))
+            .sort((a, b) => a.length - b.length);
+        if (trusted === undefined)
+            return fewest ?? [[way.subjects ? "subjects" : "saml", "access through the provider"]];
+        const who = `the principal ${way.principal ?? trusted}`;
+        return (fewest?.map(([, lost]) => `${lost}, for ${who}`) ?? [who]).map((lost) => [
+            "trust.statements",
+            lost,
+        ]);
+    });
+}
+
 /** Names the callers that `way` admits and `other` does not, and the restrictions that only `way` has. */
-export function compareTrust(way: TrustingRole, other: TrustingRole): readonly Difference[] {
-    if (way.isUnread === true) return [["", "its trust policy, which could not be read"]];
-    if (way.principal !== undefined) return [["", `the principal ${way.principal}`]];
+function compareTrust(way: TrustingRole, other: TrustingRole): readonly Difference[] {
     const compare = (
         argument: string,
         noun: string,
@@ -198,10 +227,13 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
         ...(hasOtherTest === true ? [] : compare("subjects", "the subject", (role) => role.subjects)),
         ...compare("oidc.clientIds", "the client ID", (role) => role.clientIds ?? ["*"]),
         ...Object.keys({ ...way.claims, ...other.claims }).flatMap((claim) =>
-            compare("claims", claim, (role) => role.claims?.[claim]?.map(requirePresence)),
+            compare(claim.includes(":") ? "trust.conditions" : "claims", claim, (role) =>
+                role.claims?.[claim]?.map(requirePresence),
+            ),
         ),
         ...listExclusions(way, other, (claim, value) => `the condition that ${claim} is not ${value}`),
         ...listExclusions(other, way, (claim) => `access with the newly excluded values of ${claim}`),
+        ...compare("trust.conditions", "the source address", (role) => role.addresses),
         ...compare("sessionNames", "the session name", (role) => role.sessionNames),
         ...compare(
             "sourceIdentities",
@@ -219,7 +251,13 @@ export function compareTrust(way: TrustingRole, other: TrustingRole): readonly D
             "saml.encryptedAssertions",
             "access with encrypted assertions",
         ),
-        ...(way.restrictions ?? []).map((restriction): Difference => ["", restriction]),
+        ...(way.restrictions ?? []).flatMap((text) =>
+            listIf(
+                other.restrictions?.includes(text) !== true,
+                text.startsWith("the condition") ? "trust.conditions" : "trust.statements",
+                text,
+            ),
+        ),
     ];
 }
 

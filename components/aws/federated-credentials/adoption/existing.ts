@@ -1,17 +1,19 @@
 /** Reads the provider and the roles that FederatedCredentials takes over, before anything changes (docs/adr/0081). */
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../../provider/engine/classes/engine";
+import type { CheckFailure } from "../../../../provider/engine/resource";
 import { listValues, readCondition, type Gate } from "../../../../provider/shared/access/gate";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument } from "../../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../../shared/access/stored-access";
-import { valueIfKnown } from "../../../shared/arguments/plain-values";
+import { isPlain, valueIfKnown } from "../../../shared/arguments/plain-values";
 import { mergeTags } from "../../../shared/iam/role";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { acceptsSame, SHARED_PROVIDER, type TrustedProvider } from "../access";
 import type { CheckContext } from "../context";
-import { filterRoles, findProvider, readProvider, type Properties } from "../deployed-access";
+import type { Declared } from "../declared";
+import { filterRoles, findProvider, nameProvider, readProvider, type Properties } from "../deployed-access";
 import type { RoleLookup } from "../deployer";
 import { findProviderArn, lookUpProvider, lookUpRole } from "./look-up";
 import { TRUST_STATEMENT_ID } from "../policies";
@@ -39,6 +41,8 @@ export interface Existing {
     readonly adoptsProvider: boolean;
     /** The component's own deployed provider, if there are no roles before or after the update. */
     readonly loneProvider: DeployedChild | undefined;
+    /** The ARN of the component's own provider, if the program names another in its place. */
+    readonly replacedArn: string | undefined;
     /** The tags that the program gives a provider that it adopts. */
     readonly tags?: unknown;
     /** The stack's other roles that trust the component's own provider. */
@@ -64,7 +68,16 @@ export async function readExisting(
     const hasRoles = filterRoles(children).length > 0 && Object.keys(args.roles).length > 0;
     const isReleased = isShared && (arn === undefined || !isNew);
     const loneProvider = hasOwned && !hasRoles && !isReleased ? child : undefined;
-    const known = { isSameProvider: !isNew, loneProvider };
+    const isReplaced =
+        hasOwned &&
+        hasRoles &&
+        !isReleased &&
+        nameProvider(readProvider(deployed) ?? planned) !== nameProvider(planned);
+    const known = {
+        isSameProvider: !isNew,
+        loneProvider,
+        replacedArn: isReplaced ? String(deployed?.arn) : undefined,
+    };
     // Users' unit tests have no account, and count the resources.
     if (!canRunProviders() || hasTestingMocks())
         return { ...known, provider: deployed, adoptsProvider: false, roles: new Map() };
@@ -154,11 +167,30 @@ export async function refuseTakenProvider(
     throwIfFailures(kind, name, [{ property: oidc ? "oidc.issuer" : "saml.name", reason }]);
 }
 
+/** Refuses a program that the existing identity provider cannot serve. */
+export function checkExistingProvider(
+    { oidc }: FederationSettings,
+    { provider, isShared, isProviderKnown }: Declared,
+    existing: Existing,
+): readonly CheckFailure[] {
+    if (isShared) {
+        // An owner in the same program may add the client ID during the update.
+        const isFinal = isPlain(oidc?.existingArn) || !pulumi.runtime.isDryRun();
+        return (isFinal ? listMissingClients(existing.provider, provider) : []).map((id) => ({
+            property: "oidc.clientIds",
+            reason: `The provider in ${nameArgument("existingArn")} lacks the client ID ${id}, so AWS would refuse its tokens. Have the provider's owner add it, or remove it here.`,
+        }));
+    }
+    const isAdopting = oidc?.adoptArn !== undefined && existing.adoptsProvider && isProviderKnown;
+    const real = isAdopting ? readProvider(existing.provider) : undefined;
+    if (!real || !("oidc" in real && "oidc" in provider) || real.oidc.issuer === provider.oidc.issuer)
+        return [];
+    const reason = `The provider in ${nameArgument("adoptArn")} has the issuer ${real.oidc.issuer}. Another issuer would replace it, and lock out every role that trusts it. Correct one of the two.`;
+    return [{ property: "oidc.issuer", reason }];
+}
+
 /** Lists the program's client IDs that a provider is known to lack. */
-export function listMissingClients(
-    provider: Properties | undefined,
-    planned: TrustedProvider,
-): readonly string[] {
+function listMissingClients(provider: Properties | undefined, planned: TrustedProvider): readonly string[] {
     if (provider?.clientIdLists === undefined || !("oidc" in planned)) return [];
     return planned.oidc.clientIds.filter((id) => !listKnownTexts(provider.clientIdLists).includes(id));
 }

@@ -4,7 +4,7 @@ import { OpenIdConnectProvider } from "@pulumi/aws/iam/openIdConnectProvider";
 import { Role } from "@pulumi/aws/iam/role";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import type { FederatedRoleArgs } from "../../../../sdk/aws";
-import { confirm, type Account, type AccountStack } from "./account";
+import type { Account, AccountStack } from "./account";
 import {
     AUDIENCE,
     createProvider,
@@ -64,20 +64,13 @@ export async function followAdoption(
     assertSays(refusal.slice(refusal.indexOf("would remove")), ...trust.named);
     if (isPagesRole) assertSays(refusal, readBlock("finish", "text"));
 
-    if ("lost" in outcome) {
-        await stack.up(confirm(final, refusal));
-        assert.deepEqual(toMeaning(await readIam(aws)), toMeaning(original, outcome.lost));
-        // The confirmation is for one deployment.
-        await stack.upWithoutPreview(final);
-    } else {
-        final = isPagesRole
-            ? write({}, "adopt", "finish", "declare")
-            : write(outcome.declared, "adopt", "finish");
-        const finished = await stack.up(final);
-        assert.deepEqual(finished.warnings, []);
-        assert.doesNotMatch(finished.text, /(gains|loses) access/);
-        assert.deepEqual(toMeaning(await readIam(aws)), toMeaning(original));
-    }
+    final = isPagesRole
+        ? write({}, "adopt", "finish", "declare")
+        : write(outcome.declared, "adopt", "finish");
+    const finished = await stack.up(final);
+    assert.deepEqual(finished.warnings, []);
+    assert.doesNotMatch(finished.text, /(gains|loses) access/);
+    assert.deepEqual(toMeaning(await readIam(aws)), toMeaning(original));
     await stack.assertNoDrift();
     return { stack, final };
 }

@@ -25,9 +25,9 @@ const STATEMENT = z.strictObject({
 /** `principal`, `action`, and the condition keys. */
 type Caller = Readonly<Record<string, string>>;
 
-/** Replaces each trust policy with the callers that it admits, other than those of the principal `without`. */
-export function toMeaning({ providers, roles }: IamObjects, without?: string): IamObjects {
-    const callers = listCallers(providers).filter(({ principal }) => principal !== without);
+/** Replaces each trust policy with the callers that it admits. */
+export function toMeaning({ providers, roles }: IamObjects): IamObjects {
+    const callers = listCallers(providers);
     const entries = Object.entries(roles).map(([name, role]) => {
         const { Statement } = z.object({ Statement: z.array(STATEMENT) }).parse(role.trust);
         const admitted = callers.filter((caller) => Statement.some((each) => admits(each, caller)));

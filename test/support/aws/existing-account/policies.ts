@@ -19,8 +19,8 @@ export interface ExistingTrust {
     readonly attempt: FederatedRoleArgs;
     /** What the refusal of that attempt must name. */
     readonly named: readonly string[];
-    /** The faithful declaration, or the principal that none can keep. */
-    readonly outcome: { readonly declared: FederatedRoleArgs } | { readonly lost: string };
+    /** The faithful declaration. */
+    readonly outcome: { readonly declared: FederatedRoleArgs };
 }
 
 const [SUB, AUD] = [`${GITHUB}:sub`, `${GITHUB}:aud`];
@@ -119,28 +119,34 @@ export const GITLAB_IDS: ExistingTrust = {
     outcome: { declared: { subjects: [GITLAB_MAIN], claims: { namespace_id: ["12"], project_id: ["34"] } } },
 };
 
+const FROM_ACCOUNT = { Effect: "Allow", Principal: { AWS: OTHER_ACCOUNT }, Action: "sts:AssumeRole" };
+
 /** As in philips-labs/terraform-aws-github-oidc, with `account_ids`. */
 export const AWS_PRINCIPAL: ExistingTrust = {
-    statements: [
-        { Effect: "Allow", Principal: { AWS: OTHER_ACCOUNT }, Action: "sts:AssumeRole" },
-        trustTokens({ ...FOR_STS, StringLike: { [SUB]: MAIN } }),
-    ],
+    statements: [FROM_ACCOUNT, trustTokens({ ...FOR_STS, StringLike: { [SUB]: MAIN } })],
     attempt: {},
-    named: [OTHER_ACCOUNT, "a role of its own"],
-    outcome: { lost: OTHER_ACCOUNT },
+    named: [OTHER_ACCOUNT, "trust.statements"],
+    outcome: { declared: { trust: { statements: [FROM_ACCOUNT] } } },
 };
+
+const trustBoth = (host: string): object =>
+    trustTokens(
+        { StringEquals: { [`${host}:aud`]: AUDIENCE, [`${host}:sub`]: [MAIN, GITLAB_MAIN] } },
+        WITH_TAGS,
+        host,
+    );
 
 /** As in terraform-aws-modules/terraform-aws-iam, which gives each of `oidc_provider_urls` the same subjects. */
 export const TWO_PROVIDERS: ExistingTrust = {
     hosts: [GITHUB, GITLAB],
-    statements: [GITHUB, GITLAB].map((host) =>
-        trustTokens(
-            { StringEquals: { [`${host}:aud`]: AUDIENCE, [`${host}:sub`]: [MAIN, GITLAB_MAIN] } },
-            WITH_TAGS,
-            host,
-        ),
-    ),
+    statements: [GITHUB, GITLAB].map(trustBoth),
     attempt: { subjects: [MAIN, GITLAB_MAIN], allowSessionTags: true },
-    named: [toProviderArn(GITLAB), "a role of its own"],
-    outcome: { lost: toProviderArn(GITLAB) },
+    named: [`oidc-provider/${GITLAB}`, "trust.statements"],
+    outcome: {
+        declared: {
+            subjects: [MAIN, GITLAB_MAIN],
+            allowSessionTags: true,
+            trust: { statements: [trustBoth(GITLAB)] },
+        },
+    },
 };

@@ -64,6 +64,8 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     "VaultPki.protect.*": "cert-manager",
     "HsmCluster.protect.*": "west",
     "inlinePolicies.*": '{"Version":"2012-10-17"}',
+    "trust.statements.*": { Effect: "Allow", Principal: { AWS: "210987654321" }, Action: "sts:AssumeRole" },
+    "trust.conditions": { Bool: { "aws:SecureTransport": "true" } },
     "targets.*": "ou-ab12-cdefgh34",
     "subnetIds.*": "subnet-0123456789abcdef5",
     "secretIds.*": "2030-03-01T12:00:00Z",

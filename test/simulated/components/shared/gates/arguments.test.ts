@@ -38,6 +38,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         entries: `saml.{metadata,formerMetadata,name,signInRegions,encryptedAssertions} oidc.{issuer,clientIds}
             roles.*.{managedPolicies,inlinePolicies,adopt,permissionsBoundary,path,sessionNames,sourceIdentities}
             roles.*.{allowSessionTags,subjects,claims,excludedClaims,formerNames} permissionsBoundary
+            roles.*.trust.{statements,conditions}
             {saml,oidc}.{adoptArn,existingArn} roleNamePrefix`,
         inert: `${CHECK} roles.*.{description,tags} deletionProtection tags`,
     },

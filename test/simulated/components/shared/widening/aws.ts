@@ -105,6 +105,22 @@ const FederatedCredentials: Sweep = {
             },
             "new-deploy",
         ],
+        "roles.*.trust.statements": [
+            {},
+            role({
+                trust: {
+                    statements: [
+                        { Effect: "Allow", Principal: { AWS: "210987654321" }, Action: "sts:AssumeRole" },
+                    ],
+                },
+            }),
+            "210987654321",
+        ],
+        "roles.*.trust.conditions": [
+            role({ trust: { conditions: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } } } }),
+            {},
+            "address",
+        ],
         "roles.*.formerNames": [{}, role({ formerNames: ["old"] }), "old"],
         "roles.*.tags": [
             byTeam({ tags: { team: "shop" } }),

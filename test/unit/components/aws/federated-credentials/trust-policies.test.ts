@@ -8,7 +8,7 @@ const HOST = "token.actions.githubusercontent.com";
 const ARN = `arn:aws:iam::123456789012:oidc-provider/${HOST}`;
 const [SUB, AUD, REF] = [`${HOST}:sub`, `${HOST}:aud`, `${HOST}:ref`];
 const SIGN_IN = "sts:AssumeRoleWithWebIdentity";
-const ROLE = { name: "deploy", adopt: false, isKnown: true, maxSessionDuration: "1h" };
+const ROLE = { name: "deploy", label: "deploy", adopt: false, isKnown: true, maxSessionDuration: "1h" };
 const USUAL = { StringEquals: { [AUD]: "sts", [SUB]: "main" } };
 
 const allow = (Condition: object = USUAL, more = {}) => ({
@@ -104,7 +104,7 @@ test.each<[string, unknown, object]>([
         {},
     ],
     [
-        "the condition IpAddress aws:sourceip 192.0.2.0/24",
+        "the condition that the source address is 192.0.2.0/24",
         also({ IpAddress: { "aws:SourceIp": "192.0.2.0/24" } }),
         {},
     ],
@@ -131,7 +131,11 @@ test.each<[string, unknown, object]>([
         [allow(), allow({}, { Principal: { Service: "ec2.amazonaws.com" } })],
         {},
     ],
-    [`the principal ${ARN}/corp`, allow(USUAL, { Principal: { Federated: [ARN, `${ARN}/corp`] } }), {}],
+    [
+        `the principal oidc-provider/${HOST}/corp`,
+        [allow(), allow({}, { Principal: { Federated: `${ARN}/corp` } })],
+        {},
+    ],
     [
         `the statement Deny ${SIGN_IN} for * if StringNotLike ${REF} x`,
         [allow(), allow({ StringNotLike: { [REF]: "x" } }, { Effect: "Deny", Principal: "*" })],

@@ -257,9 +257,7 @@ describe("an adopted role", () => {
             {},
             deny({ StringLike, StringEquals: { [`${HOST}:actor`]: "bot" } }),
         );
-        expect((await up(state, NO_PULLS)).printed).toMatch(
-            /the statement Deny .* leave `adopt: true` on a role/,
-        );
+        expect((await up(state, NO_PULLS)).printed).toMatch(/the statement Deny .* \(`trust.statements`\)/);
     });
 
     test("is told of a condition that AWS cannot test, and loses nothing with it", async () => {
@@ -287,6 +285,47 @@ describe("an adopted role", () => {
         const { printed } = await up(await adopt());
         expect(printed).toContain("- the condition StringEqualsIgnoreCase");
         expect(printed).not.toContain("access with the subject");
+    });
+
+    test("is adopted as it is with further statements and conditions, each of which is named until then", async () => {
+        const conditions = {
+            IpAddress: { "aws:SourceIp": "192.0.2.0/24" },
+            Bool: { "aws:SecureTransport": true },
+        };
+        const assume = { Effect: "Allow", Action: "sts:AssumeRole" };
+        const Condition = { StringEquals: { "sts:ExternalId": "shop" } };
+        const statements = [
+            { ...assume, Principal: { AWS: "arn:aws:iam::111122223333:root" }, Condition },
+            { ...assume, Principal: { Service: "ec2.amazonaws.com" } },
+            {
+                Effect: "Allow",
+                Action: "sts:AssumeRoleWithWebIdentity",
+                Principal: { Federated: "accounts.google.com" },
+                Condition: { StringEquals: { "accounts.google.com:sub": "17" } },
+            },
+            {
+                Effect: "Deny",
+                Action: "sts:*",
+                Principal: "*",
+                Condition: { Bool: { "aws:ViaAWSService": true } },
+            },
+        ];
+        account.role.assumeRolePolicy = trust(conditions, ...statements);
+        const first = await up(NONE, { adopt: true, trust: { statements, conditions } });
+        const end = async (further: object) =>
+            (await up(first.state, { trust: { statements, conditions, ...further } })).printed;
+        const withAccount = (more: object) => ({
+            statements: [{ ...assume, Principal: { AWS: "111122223333" }, ...more }, ...statements.slice(1)],
+        });
+        expect([first.printed, await end({}), await end(withAccount({ Condition }))]).toEqual(["", "", ""]);
+        expect(await end(withAccount({}))).toContain("sts:externalid is shop, for the principal");
+        expect(await end({ conditions: {} })).toContain(
+            "the source address is 192.0.2.0/24 (`trust.conditions`)",
+        );
+        for (const each of statements)
+            expect(await end({ statements: statements.filter((other) => other !== each) })).toMatch(
+                /^This change would remove .*`trust.statements`/,
+            );
     });
 
     test("keeps a tag of its own, once the program declares it", async () => {
@@ -344,7 +383,7 @@ describe("an adopted role", () => {
             /^This change would lock out deploy/,
         );
         expect((await up(state, {}, {}, others)).printed).toMatch(
-            /the principal 111122223333 .* on a role of its own/,
+            /the principal 111122223333 \(`trust.statements`\)/,
         );
     });
 
