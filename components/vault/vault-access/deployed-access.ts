@@ -43,9 +43,7 @@ export function readDeployedGates(
     const [mount] = listMounts("oidc").sort((a, b) => Number(!findEntry(a)) - Number(!findEntry(b)));
     const lastPeople = recorded.find(({ id }) => id === PEOPLE_GATE)?.entries ?? [];
     const people = mount === undefined ? undefined : readPeople(children, mount, lastPeople);
-    const clusters = listMounts("jwt").flatMap((path) =>
-        readCluster(children, path, findEntry(path)?.groups?.[0] ?? path),
-    );
+    const clusters = listMounts("jwt").flatMap((path) => readCluster(children, path, findEntry(path)));
     return describeGates(name, { people, clusters }, readCondition(entries[0]?.conditions.namespace) ?? "");
 }
 
@@ -98,13 +96,19 @@ function readPeople(
     };
 }
 
-function readCluster(children: readonly DeployedChild[], mount: string, label: string): Cluster[] {
+function readCluster(
+    children: readonly DeployedChild[],
+    mount: string,
+    recorded: Entry | undefined,
+): Cluster[] {
+    const label = recorded?.groups?.[0] ?? mount;
+    const anybody = recorded?.conditions.serviceAccount ? "system:serviceaccount:*:*" : "*";
     const trust = readDeployedTrust(children, mount);
     if (trust === undefined) return [];
     const roles = children
         .filter(({ type, outputs }) => type.endsWith(":AuthBackendRole") && outputs.backend === mount)
         .filter(({ suffix, outputs }) => suffix === `role-${mount}.${String(outputs.roleName)}`)
-        .flatMap(({ outputs }) => listWorkloads(roleSchema.parse(outputs)));
+        .flatMap(({ outputs }) => listWorkloads(roleSchema.parse(outputs), anybody));
     const keys = trust.jwt_validation_pubkeys;
     return [
         { label, mount, issuer: trust.bound_issuer, publicKeys: keys.length === 0 ? undefined : keys, roles },
@@ -112,10 +116,10 @@ function readCluster(children: readonly DeployedChild[], mount: string, label: s
 }
 
 /** Returns the role once for each of its audiences. */
-function listWorkloads(role: z.output<typeof roleSchema>): Workload[] {
+function listWorkloads(role: z.output<typeof roleSchema>, anybody: string): Workload[] {
     return role.boundAudiences.map((audience) => ({
         role: role.roleName,
-        ...readBindings(role.boundSubject, role.boundClaims),
+        ...readBindings(role.boundSubject, role.boundClaims, anybody),
         audience,
         policies: role.tokenPolicies,
         boundCidrs: role.tokenBoundCidrs.length === 0 ? undefined : role.tokenBoundCidrs,

@@ -25,10 +25,14 @@ export function readDeployedTrust(children: readonly DeployedChild[], mount: str
     return typeof dataJson === "string" ? trustSchema.safeParse(tryParseJson(dataJson)).data : undefined;
 }
 
-/** Reads a role's subjects and claims, as Vault or its provider has them. The provider joins values with commas. */
+/**
+ * Reads a role's subjects and claims, as Vault or its provider has them. The provider joins values with commas.
+ * @param anybody the pattern that stands for a role without a subject
+ */
 export function readBindings(
     subject: unknown,
     boundClaims: unknown,
+    anybody = "*",
 ): { subjects: string[]; claims: Record<string, string[]> } {
     const claims = Object.fromEntries(
         Object.entries(boundClaims ?? {}).map(([claim, values]) => [
@@ -36,7 +40,7 @@ export function readBindings(
             listValues(values).flatMap((each) => each.split(",")),
         ]),
     );
-    const { sub = ["*"], ...others } = claims;
+    const { sub = [anybody], ...others } = claims;
     return subject ? { subjects: listValues(subject), claims } : { subjects: sub, claims: others };
 }
 

@@ -12,7 +12,6 @@ type Edit = (value: unknown, label: string, owner: unknown) => unknown;
 const DEFAULTS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     VaultAccess: {
         "workloads.*.mount": (_value: unknown, label: string) => `jwt-${label}`,
-        "workloads.*.roles.*.tokenTtl": "768h",
         "groups.*.name": (_value: unknown, label: string) => label,
         "oidc.mount": "oidc",
         "oidc.tokenTtl": "60m",
