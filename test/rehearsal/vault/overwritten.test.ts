@@ -24,6 +24,7 @@ type Declare = (confirmation: { allowLockout?: string }, opts: pulumi.ComponentR
 const ARGUMENTS: Record<string, string> = {
     jwt_validation_pubkeys: "publicKeys",
     token_policies: "policies",
+    bound_claims: "claims",
     oidc_scopes: "scopes",
 };
 
@@ -141,7 +142,7 @@ describe("after a lost state", function () {
             },
             [`identity/group/name/${deriveGroupName("oidc", "ops")}`]: { policies: ["ops", "billing"] },
         });
-        assert.match(table, /no longer limited by node=a/);
+        assert.match(table, /no longer only node a/);
     });
 
     it("VaultPki does too", async () => {

@@ -15,6 +15,7 @@ const UPDATED_INPUTS: Readonly<Record<string, readonly string[]>> = {
     "aws:iam/role:Role": ["forceDetachPolicies"],
     "aws:lambda/function:Function": ["code", "sourceCodeHash"],
     "aws:ssm/document:Document": ["content"],
+    "vault:jwt/authBackendRole:AuthBackendRole": ["tokenType", "tokenNoDefaultPolicy"],
 };
 
 /** An update of these only changes the state. */
@@ -42,7 +43,8 @@ export function assertUnchanged(run: RunResult): void {
     assert.deepEqual(changed, [], run.stdout);
     assert.doesNotMatch(
         run.diagnostics.map(({ message }) => message).join("\n"),
-        /Who gets in|did not finish/i,
+        // VaultAccess's table of settings shows the workloads' new tokens.
+        /Who gets in(?! at VaultAccess)|did not finish/i,
     );
 }
 

@@ -45,7 +45,8 @@ export async function upgradeStack(stack: EngineStack): Promise<RunResult> {
             ({ operation, urn }) => /delete|replace/.test(operation) && !isNodeService(urn),
         );
         assert.deepEqual(removed, [], run.stdout);
-        assert.doesNotMatch(run.stdout, /Who gets in at .*\d (gain|lose)/);
+        // VaultAccess's table of settings shows the workloads' new tokens.
+        assert.doesNotMatch(run.stdout, /Who gets in at (?!VaultAccess).*\d (gain|lose)/);
     }
     await stack.preview({ expectNoChanges: true });
     const second = await stack.up({ outputs: false });
