@@ -57,12 +57,14 @@ export function inform(
 
 /**
  * Logs a result's table, and its warnings as `warn` does. Those with a kind are always printed: a verdict needs them.
- * @param isChange whether all its warnings are about this change, as for `warnNow`
+ * @param isChange whether its warnings are about this change, as for `warnNow`, unless they are marked
  */
 export function report(result: AccessResult, component: pulumi.Resource, { isChange = false } = {}): void {
     for (const entry of toLogEntries({ ...result, isPartial: true })) {
         const isWarning = entry.severity === "warning";
-        const isStanding = isWarning && !isChange && findWarningKind(entry.text) === undefined;
+        const isMarked =
+            result.warnings?.some((each) => each.isStanding && each.text === entry.text) === true;
+        const isStanding = isWarning && (isMarked || !isChange) && findWarningKind(entry.text) === undefined;
         // Pulumi's usual mocks have no last deployment, so a table would only clutter the output of users' tests.
         if (isWarning || canRunProviders()) log(entry, component, isStanding);
     }

@@ -21,6 +21,8 @@ export interface Warning {
     readonly text: string;
     /** What a verdict must take from it. "unknown": it depends on a value that the preview lacks. Default: nothing. */
     readonly kind?: "confirmedLockout" | "confirmedRemoval" | "openToStrangers" | "unknown";
+    /** Set if it is about the program, although the rest of its result is about a change. */
+    readonly isStanding?: true;
 }
 
 /** Without rows, unknown values and notes, a result has no table. */

@@ -110,7 +110,7 @@ export function reviewAccess(change: ReviewRequest): AccessReview {
     const warnings = [
         ...decisions.flatMap((decision) => decision.warnings),
         ...formatConfirmedRemovals(confirmed),
-        ...(isTokenUnused ? [{ text: describeUnusedToken() }] : []),
+        ...(isTokenUnused ? [{ text: describeUnusedToken(), isStanding: true } as const] : []),
     ];
     const review = { changes, results: [...tables, { warnings }], isConfirmed };
     if (lockouts.length + unmatched.length + unconfirmed.length === 0)

@@ -52,7 +52,7 @@ test("two deployments lead to the program that was refused", async () => {
     expect(source).toBe(refused);
 });
 
-test("the refusal's value confirms the change, and previews warn until it is removed", async () => {
+test("the refusal's value confirms the change, and gets a warning if it stays", async () => {
     const stack = await deploy(compileProgram(passing));
     const confirmed = applyEdit(refused, "If you mean it");
     assertSays((await runUp(stack, confirmed)).warnings, readBlock(PAGE, "If you mean it", "text"));

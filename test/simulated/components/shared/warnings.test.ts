@@ -133,10 +133,11 @@ describe("a warning about the program", () => {
                 report(toWarnings(["change"]), self, { isChange: true });
                 report(toWarnings(["value"], "unknown"), self);
                 report(toWarnings(["standing"]), self);
+                report({ warnings: [{ text: "token", isStanding: true }] }, self, { isChange: true });
                 inform("note", self, { isStanding: true });
             });
         await run(program);
-        expect(listStored()).toEqual(["note", "standing"]);
+        expect(listStored()).toEqual(["note", "standing", "token"]);
         expect(await run(program)).toEqual(["expiry", "change", expect.stringContaining("value")]);
     });
 });
