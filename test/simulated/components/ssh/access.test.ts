@@ -329,11 +329,7 @@ describe("a change of `keyOptions`", () => {
         ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!a.org,!b.org"', /: 1 loses access - /],
         ['from="10.0.0.0/8,!a.org"', 'from="10.0.0.0/8,!b.org"', /: 1 loses access, 1 gains /],
         ['from="10.0.0.0/8,*.org,!a.org,!10.9.9.9"', 'from="*.org,10.0.0.0/8,!10.9.9.9,!a.org"', /^$/],
-        [
-            "no-shell,no-sftp-server,no-pty",
-            "no-shell,no-pty",
-            /^warning: \S+ keyOptions: "no-shell" is not a known[^:]*$/,
-        ],
+        ["no-shell,no-sftp-server,no-pty", "no-shell,no-pty", /^$/],
     ])("passes from %s to %s", async (before, after, said) => {
         const result = await run(await deploy(keys({ keyOptions: before })), keys({ keyOptions: after }));
         expect(result.refusal).toBeUndefined();
@@ -364,7 +360,7 @@ describe("a change of `keyOptions`", () => {
             { address: { within: "10.0.0.0/8" }, excludedAddresses: { equals: "10.9.9.9" } },
             /^$/,
         ],
-        ["no-shell", {}, /^$/],
+        ["no-shell", {}, /^warning: \S+ keyOptions: "no-shell" is not a known[^:]*$/],
         [`command="echo 'a'",ptty`, {}, /Nobody can log in .*"ptty"/],
         ['expiry-time="20200101"', {}, /Nobody can log in .*reached at 2020-01-01/],
     ])("is none if an earlier commit deployed %s", async (keyOptions, address, said) => {
