@@ -84,13 +84,8 @@ export async function reviewChange(
         report({ title: nameComponent(context.kind, context.name), unknown }, parent);
         reportGains(context, settings);
         // A verdict reads these, so only what is deployed, and not what was printed, makes one old.
-        const [old, found] = [change.deployed, planned].map((gates) =>
-            gates.flatMap((gate) => declaration.findWarning?.(gate) ?? []),
-        );
-        report(
-            { warnings: found?.filter(({ text }) => !old?.some((each) => each.text === text)) ?? [] },
-            parent,
-        );
+        const added = subtractGates(planned, change.deployed);
+        report({ warnings: added.flatMap((gate) => declaration.findWarning?.(gate) ?? []) }, parent);
     };
     const print: Review["print"] = (undone = [], unseen = [], isIdle = false) => {
         const { recorded = [] } = stored;

@@ -3,10 +3,12 @@ import { createPrivateKey } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { install } from "@sinonjs/fake-timers";
 import { OutscaleAccount } from "../../../../../emulators/outscale/account";
+import { readStoredWarnings } from "../../../../../provider/engine/state/stored-warnings";
 import { checkOwnAccess } from "../../../../../provider/outscale/mfa/own-certificate";
 import { createAuthorityCertificate } from "../../../../../provider/pki/x509/certificates";
 import { AccountMfa, type AccountMfaArgs } from "../../../../../sdk";
 import { deploy, preview, type DeployOptions } from "../../../../../sdk/testing";
+import { recordDiagnostics } from "../../../../../sdk/testing/diagnostics";
 import { previewChange } from "../../../../../sdk/testing/preview";
 import type { Program } from "../../../../../sdk/testing/program";
 import { findPrivateKeys } from "../../../../support/outscale/private-keys";
@@ -98,7 +100,10 @@ describe("the way from the default setup", () => {
         expect(listKeys(stack)).toEqual([]);
         const between = await previewChange(EXAMPLE, stack.state, stack.prepareJob({ generation: 2 }));
         expect(between.changes).toEqual([]);
-        expect(between.warnings.join()).toMatch(/CA "1" is still accepted.*keepPrevious: false/);
+        expect(between.warnings).toEqual([]);
+        expect(stack.state.resources.flatMap(({ outputs }) => readStoredWarnings(outputs)).join()).toMatch(
+            /CA "1" is still accepted.*keepPrevious: false/,
+        );
 
         const tooEarly = await stack.up(EXAMPLE, stack.prepareJob({ generation: 2, keepPrevious: false }));
         expect(tooEarly.error).toContain("inUse");
@@ -328,8 +333,8 @@ describe("the warning about a card's authority", () => {
         const stack = await deploy(account({ clients }));
         const moved = account({ clients, authority: { ...EC, privateKeyFile: KEY_FILE } });
         expect((await stack.preview(moved)).messages.join()).toContain("history and backups keep it");
-        await stack.update(moved);
-        expect((await stack.preview(moved)).warnings.join()).toContain("Raise `authority.generation`");
+        const [, { warnings }] = await recordDiagnostics(() => stack.update(moved));
+        expect(warnings.join()).toContain("Raise `authority.generation`");
     });
 
     test("follows a given authority by its key", async () => {

@@ -227,7 +227,10 @@ test.each([(text: string) => text, pulumi.secret<string>])(
         const stack = await deploy(declare("FederatedCredentials"));
         const token = findToken(await tryChange(stack, open("repo:acme*")));
         await stack.update(open("repo:acme*", token));
-        expect((await tryChange(stack, open("repo:*", token))).text).toContain(OPENED);
+        const wider = await tryChange(stack, open("repo:*", token));
+        expect(wider.text).toContain(OPENED);
+        const { warnings } = await stack.preview(open("repo:*", findToken(wider)));
+        expect(warnings).toContainEqual(expect.stringMatching(WARNING));
     },
 );
 
@@ -237,19 +240,21 @@ test.each<[string, () => object, string?]>([
     ["a secret", () => ({ subjects: [pulumi.secret("repo:acme*")] }), "open in [secret]."],
     ["a safe secret", () => ({ subjects: [pulumi.secret("repo:acme/*")] })],
     ["a secret owner", () => ({ subjects: ["repo:*"], claims: { repository: pulumi.secret(["acme/a"]) } })],
-])("an unchanged preview and the policy pack agree on %s", async (_title, role, expected) => {
-    const program = declare("FederatedCredentials", () => withDeployRole(role()));
-    const stack = await deployConfirmed(() => withDeployRole(role()));
-    const { warnings } = await stack.preview(program);
-    expect(warnings).toEqual(expected === undefined ? [] : [expect.stringMatching(WARNING)]);
-    expect(warnings.join()).toContain(expected ?? "");
-    const violations: string[] = [];
-    for (const { type, inputs: props } of stack.resources)
-        for (const validate of [createOpenSubjectPolicy({}).validateResource ?? []].flat())
-            // The cast leaves out only fields that the policy does not read.
-            await validate({ type, props } as ResourceValidationArgs, (text) => violations.push(text));
-    expect(violations).toEqual(warnings);
-});
+])(
+    "an unchanged preview is silent, and the policy pack reports the opening, with %s",
+    async (_title, role, expected) => {
+        const program = declare("FederatedCredentials", () => withDeployRole(role()));
+        const stack = await deployConfirmed(() => withDeployRole(role()));
+        expect((await stack.preview(program)).warnings).toEqual([]);
+        const violations: string[] = [];
+        for (const { type, inputs: props } of stack.resources)
+            for (const validate of [createOpenSubjectPolicy({}).validateResource ?? []].flat())
+                // The cast leaves out only fields that the policy does not read.
+                await validate({ type, props } as ResourceValidationArgs, (text) => violations.push(text));
+        expect(violations).toEqual(expected === undefined ? [] : [expect.stringMatching(WARNING)]);
+        expect(violations.join()).toContain(expected ?? "");
+    },
+);
 
 test.each<[AccessPolicyOptions, string]>([
     [{}, "mandatory"],

@@ -15,17 +15,12 @@ async function listWarnings(changes: Partial<VaultPkiArgs>): Promise<readonly st
     return warnings;
 }
 
-test.each<[string, Partial<VaultPkiArgs>]>([
-    ['domains: "com" is a whole top-level domain', { domains: ["com"] }],
-    ["leafLifetime: A stolen key", { leafLifetime: "398d" }],
-    ["certManager.tokenTtl: A stolen", { certManager: { ...LEAST.certManager, tokenTtl: "2h" } }],
-    ["snapshot.wrappingTtl: For that long", { snapshot: { ...LEAST.certManager, wrappingTtl: "8d" } }],
-])("warns: %s", async (warning, changes) => {
-    expect(await listWarnings(changes)).toEqual([expect.stringContaining(warning)]);
+test("a whole top-level domain gets a warning", async () => {
+    expect(await listWarnings({ domains: ["com"] })).toEqual([expect.stringContaining('"com" is a whole')]);
 });
 
-test("a private top-level domain, a role with dots and the advised lifetime get no warning", async () => {
-    expect(await listWarnings({ domains: ["internal"], role: "example.org", leafLifetime: "397d" })).toEqual(
+test("a private top-level domain, a role with dots and a long lifetime get no warning", async () => {
+    expect(await listWarnings({ domains: ["internal"], role: "example.org", leafLifetime: "730d" })).toEqual(
         [],
     );
 });
