@@ -119,7 +119,7 @@ const FederatedCredentials: Sweep = {
         "roles.*.trust.conditions": [
             role({ trust: { conditions: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } } } }),
             {},
-            "address",
+            "from anywhere",
         ],
         "roles.*.formerNames": [{}, role({ formerNames: ["old"] }), "old"],
         "roles.*.tags": [
