@@ -86,11 +86,13 @@ const getQueue = oncePerRun(() => ({ last: Promise.resolve() }));
 function log(entry: LogEntry, component: pulumi.Resource, isStanding = false): void {
     const queue = getQueue();
     const masked = listResolvedSecrets(component).then((secrets) => maskArguments(entry.text, secrets));
-    const memory = isStanding ? memories.get(component) : undefined;
-    memory?.texts.push(masked);
+    const memory = memories.get(component);
+    if (isStanding) memory?.texts.push(masked);
     keepRunning(async () => {
         const text = await masked;
-        if ((await memory?.readLast().catch(() => undefined))?.includes(text) === true) return;
+        // Every message waits for this, so that they keep their order.
+        const last = await memory?.readLast().catch(() => undefined);
+        if (isStanding && last?.includes(text) === true) return;
         const deliver = () => send({ ...entry, text }, component).catch(() => undefined);
         if (pulumi.runtime.getEngine() === undefined) return deliver();
         await resolveUrn(component.urn);

@@ -43,17 +43,10 @@ export function checkAlertAge(
     timeoutMs: number,
 ): void {
     if (maxAge !== undefined && parseDuration(maxAge) <= maxSuccessGapMs(schedule, 0))
-        refuse(property, describeEarlyAlert(maxSuccessGapMs(schedule, timeoutMs)));
-}
-
-/** Returns a warning if a slow but successful run reaches the alert threshold. */
-export function findAlertAgeWarning(maxAge: string, schedule: string, timeoutMs: number): string | undefined {
-    const longestGapMs = maxSuccessGapMs(schedule, timeoutMs);
-    return parseDuration(maxAge) > longestGapMs ? undefined : describeEarlyAlert(longestGapMs);
-}
-
-function describeEarlyAlert(longestGapMs: number): string {
-    return `Up to ${formatHours(longestGapMs)} h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.`;
+        refuse(
+            property,
+            `Up to ${formatHours(maxSuccessGapMs(schedule, timeoutMs))} h can pass between two successful runs, so this limit would cause false alerts. Use a longer time.`,
+        );
 }
 
 /** Formats a duration as hours, rounded up to one decimal. */

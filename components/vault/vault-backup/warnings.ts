@@ -1,16 +1,14 @@
 /** Warns of VaultBackup's arguments that work, but are unwise. */
 import * as pulumi from "@pulumi/pulumi";
-import { parseDuration } from "../../../provider/shared/duration";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
 import { warn } from "../../shared/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
-import { findAlertAgeWarning, PRUNE_TIMEOUT_MS } from "./schedules";
 import type { ParsedBackupArgs } from "./schema";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
 export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupArgs): void {
-    const { alerts, copyTo, drill, region, retention, schedule } = args;
+    const { copyTo, drill, region } = args;
     const check = (
         property: string,
         input: pulumi.Input<string> | undefined,
@@ -23,22 +21,12 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
     };
     warnAboutBundle(component, "vault.caBundle", args.vault.caBundle);
     warnAboutBundle(component, "existingBucket.caBundle", args.existingBucket?.caBundle);
-    check("alerts.maxAge", alerts?.maxAge, (age) =>
-        findAlertAgeWarning(age, schedule, parseDuration(args.timeout)),
-    );
-    check("alerts.maxPruneAge", alerts?.maxPruneAge, (age) =>
-        findAlertAgeWarning(age, retention.schedule, PRUNE_TIMEOUT_MS),
-    );
     check("copyTo.region", copyTo?.region, (copyRegion) =>
         copyRegion === region && copyTo?.kmsKeyArn === undefined
             ? `A copy in the same region and account would be lost with the snapshots. Give another region, or the ${spellArgument("bucketName")} and ${spellArgument("kmsKeyArn")} of a bucket in another account.`
             : undefined,
     );
-    if (drill === undefined) return;
-    check("alerts.maxDrillAge", alerts?.maxDrillAge, (age) =>
-        findAlertAgeWarning(age, drill.schedule, parseDuration(drill.timeout)),
-    );
-    if (drill.source !== "copy" || copyTo === undefined || copyTo.region === region) return;
+    if (drill?.source !== "copy" || copyTo === undefined || copyTo.region === region) return;
     check("drill.seal.kmsKeyArn", drill.seal.kmsKeyArn, (arn) =>
         parseKmsKeyRegion(arn) === region
             ? `With a key in ${region}, the drill does not prove that the copy can be restored while that region is down. Give a replica, such as ${spellArgument(`cluster.kmsReplicaArns["${copyTo.region}"]`)}, or remove ${spellArgument("drill.source")}.`

@@ -152,7 +152,7 @@ function reviewEgress(
     const [refused, doubtful] = [new Map<Obstacle, Destination[]>(), new Map<Obstacle, Destination[]>()];
     for (const destination of destinations) {
         const obstacle = findObstacle(egress, destination, network);
-        // One warning covers all that an unknown network leaves open.
+        // The update checks what an unknown network leaves open.
         if (obstacle === undefined || (network.isUnknown === true && !obstacle.isCertain)) continue;
         const isExempt =
             [...unchanged, ...TUNNEL_SERVICES, METRICS_SERVICE].some(

@@ -6,7 +6,6 @@ import {
     parseReleaseLine,
     type ReleaseLine,
 } from "../../../../provider/vault/nodes/release-lines";
-import { untestedVersionWarning } from "../../../../provider/vault/nodes/tested-versions";
 import type { NodeSettings } from "../node/settings";
 import { locatePage } from "../../../../provider/shared/manual";
 import { spellArgument } from "../../../../provider/shared/text/naming";
@@ -100,15 +99,10 @@ function validateSealPlugin(
     return [{ property: `binary.sealPlugin.${property}`, reason }];
 }
 
-/** Returns a warning if an accepted version is untested or no longer maintained. */
+/** Returns a warning if an accepted version is no longer maintained. */
 export function listVersionWarnings(product: Product, binary: NodeSettings["binary"]): readonly string[] {
     const version = getServerVersion(binary);
     if (version === undefined) return [];
-    const untestedWarning = untestedVersionWarning(product, version);
-    if (untestedWarning !== undefined)
-        return [
-            `${untestedWarning} Try it on a development cluster first, including a recovery and a restore.`,
-        ];
     if (product === "openbao" && !isOlderThan(LAST_LINE_WITH_SEAL, parseReleaseLine(version))) {
         return [
             `OpenBao ${version} is no longer maintained: security fixes go only into the newest release (${SUPPORT_POLICIES.openbao.source}). Move to 2.7, as "From OpenBao 2.6 to 2.7" in ${locatePage("docs/reference/vault-cluster.md")} describes.`,

@@ -18,7 +18,7 @@ async function listWarnings(changes: object): Promise<readonly string[]> {
     ].sort();
 }
 
-test("warns of each unwise argument", async () => {
+test("warns of a copy in the same region, but not of images, schedules and alerts", async () => {
     const warnings = await listWarnings({
         image: "node",
         schedule: "*/9 * * * *",
@@ -27,14 +27,9 @@ test("warns of each unwise argument", async () => {
         drill: { ...DRILL, image: "openbao/openbao:latest", schedule: "*/5 * * * *" },
         alerts: { maxAge: "1h", maxPruneAge: "30m", maxDrillAge: "2h" },
     });
-    expect(warnings).toEqual(
-        [
-            "alerts.maxAge: Up to 2.2 h can pass",
-            "alerts.maxDrillAge: Up to 3.1 h can pass",
-            "alerts.maxPruneAge: Up to 0.6 h can pass",
-            "copyTo.region: A copy in the same region and account",
-        ].map((text) => expect.stringContaining(text)),
-    );
+    expect(warnings).toEqual([
+        expect.stringContaining("copyTo.region: A copy in the same region and account"),
+    ]);
 });
 
 test("warns of a drill from the copy only if its key is in the first region", async () => {

@@ -83,8 +83,6 @@ test("OpenBao 2.6 takes the plugin, Vault does not, and it may be in the publish
 
 test.each<["openbao" | "vault", string, string]>([
     ["openbao", "2.6.2", "is no longer maintained"],
-    ["openbao", "2.10.0", "is newer than 2.7"],
-    ["vault", "2.1.0", "is newer than 2.0"],
 ])("%s %s gets a warning", (product, version, words) => {
     for (const binary of [
         { path, version },
