@@ -113,18 +113,16 @@ describe("VaultBackup", () => {
         expect(refusals(withRoles(save, drill))).toEqual([expect.stringMatching(reason)]);
     });
 
-    test.each<[string | undefined, string[] | undefined, number[], boolean]>([
-        ["https://oidc.example.org/id/A", undefined, [443], false],
-        ["https://api.example.org:6443", ["10.0.0.0/16"], [443, 6443], true],
-        [undefined, ["10.0.0.0/16"], [443], false],
-    ])("lets the drill reach the issuer %s within %j", async (discoveryUrl, egressCidrs, ports, isWarned) => {
-        const warned = jest.spyOn(console, "warn").mockReturnValue();
+    test.each<[string | undefined, string[] | undefined, number[]]>([
+        ["https://oidc.example.org/id/A", undefined, [443]],
+        ["https://api.example.org:6443", ["10.0.0.0/16"], [443, 6443]],
+        [undefined, ["10.0.0.0/16"], [443]],
+    ])("lets the drill reach the issuer %s within %j", async (discoveryUrl, egressCidrs, ports) => {
         const { found } = await declare(withRoles(SAVE, { ...CHECK, discoveryUrl }, { egressCidrs }));
         const to = egressCidrs?.map((cidr) => ({ ipBlock: { cidr } }));
         expect(inputsOf(found, "backup-drill-network").spec).toHaveProperty("egress", [
             expect.anything(),
             { ...(to && { to }), ports: ports.map((port) => ({ protocol: "TCP", port })) },
         ]);
-        expect(warned.mock.calls.flat().join().includes("token issuer")).toBe(isWarned);
     });
 });

@@ -37,7 +37,7 @@ test("a signed issuer is accepted, by a name of its own", () => {
 });
 
 test("an issuer that signs nothing any more, or soon, is warned of", () => {
-    const warnedOf = (days: number) => accept({ issuer: made.tiers.signIssuer(made.csr, { days }) }).warnings;
+    const warnedOf = (days: number) => accept({ issuer: made.tiers.signIssuer(made.csr, { days }) }).expiries;
     expect(warnedOf(60)).toEqual([
         expect.stringMatching(
             /^signed.issuer: The issuer no longer signs: it expires at .*, and no certificate may outlive it\. Raise generation/,
@@ -104,7 +104,7 @@ describe("refused, with what to do", () => {
     test("but only warns of an expired one", () => {
         const later = new Date(now.getTime() + 731 * DAY * 1_000);
         // Only SignedCertificates knows whether it is deployed already, and refuses it otherwise.
-        expect(validateIssuer(given, SETTINGS, later).warnings).toContainEqual(
+        expect(validateIssuer(given, SETTINGS, later).expiries).toContainEqual(
             expect.stringMatching(/signed.issuer: It expired on/),
         );
     });
