@@ -16,7 +16,7 @@ import {
     type CertificateContext,
     type DeclaredCertificate,
 } from "./certificate-resources";
-import { checkAssumedLimits, findKeptKeyWarnings } from "./checks/certificate-changes";
+import { checkAssumedLimits } from "./checks/certificate-changes";
 import { claimObjects } from "./checks/claims";
 import { checkRedirectChange } from "./checks/redirects";
 import { reviewAnnotatedSecrets, reviewServedHosts } from "./checks/served-hosts";
@@ -132,7 +132,6 @@ function validateAndPlan(
         await refuse([...reviews.flatMap(({ failures }) => failures), ...checkAssumedLimits(children, plan)]);
         const warnings = [
             ...plan.warnings,
-            ...findKeptKeyWarnings(children, plan),
             ...reviews.flatMap((review) => review.warnings),
             ...findRenameWarnings(children, plan),
         ];

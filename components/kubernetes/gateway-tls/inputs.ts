@@ -121,8 +121,8 @@ export function buildGateway(context: InputContext): ObjectInputs {
     const { args, gatewayName, gate } = context;
     const { parentGateway } = args;
     const spec = gate({
-        className: args.gatewayClassName,
-        parent: parentGateway && {
+        gatewayClassName: args.gatewayClassName,
+        parentGateway: parentGateway && {
             name: parentGateway.name,
             namespace: withDefault(gate, parentGateway.namespace, args.namespace),
         },

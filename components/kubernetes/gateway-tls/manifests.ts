@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { formatGoDuration } from "../api/durations";
 import { CERT_MANAGER_GROUP } from "../api/issuer";
 import type { KubernetesObject, Metadata } from "../api/object";
-import type { AddressArgs, InfrastructureArgs, ParentGatewayArgs } from "./args";
+import type { CertificateRefArgs, GatewayTlsArgs } from "./args";
 import type { Certificate } from "./certificates";
 import { getPort, REDIRECT_LISTENER, terminatesTls, type Listener } from "./listeners";
 import type { ResolvedRouteArgs, RedirectGroup, RouteKind } from "./routes";
@@ -34,17 +34,13 @@ function buildMetadata({ namespace, labels }: CommonSettings, name: string): Met
     return { name, namespace, ...(omitIfEmpty(labels) && { labels }) };
 }
 
-export interface GatewaySettings {
-    readonly className: string | undefined;
-    /** The Gateway that a ListenerSet adds listeners to. Undefined if the component creates a Gateway. */
-    readonly parent: pulumi.Unwrap<ParentGatewayArgs> | undefined;
-    /** The namespaces whose ListenerSets may attach to the Gateway. It has the same form as `allowedRoutes`. */
-    readonly allowedListeners: Listener["allowedRoutes"] | undefined;
+export interface GatewaySettings extends Pick<
+    pulumi.Unwrap<GatewayTlsArgs>,
+    "gatewayClassName" | "parentGateway" | "allowedListeners" | "infrastructure" | "addresses"
+> {
     readonly listeners: readonly (Listener & { readonly secretNames: readonly string[] })[];
     /** The port of the HTTP listener that is added for the redirect, if there is one. */
     readonly redirectPort: number | undefined;
-    readonly infrastructure: pulumi.Unwrap<InfrastructureArgs> | undefined;
-    readonly addresses: readonly pulumi.Unwrap<AddressArgs>[] | undefined;
 }
 
 export function buildGatewayManifest(
@@ -75,17 +71,15 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
     };
     const { addresses = [] } = settings;
     return {
-        ...(settings.className !== undefined && { gatewayClassName: settings.className }),
-        ...(settings.parent !== undefined && {
-            parentRef: { group: GATEWAY_API, kind: "Gateway", ...settings.parent },
+        ...(settings.gatewayClassName !== undefined && { gatewayClassName: settings.gatewayClassName }),
+        ...(settings.parentGateway !== undefined && {
+            parentRef: { group: GATEWAY_API, kind: "Gateway", ...settings.parentGateway },
         }),
         ...(settings.allowedListeners !== undefined && {
             allowedListeners: expandAllowed(settings.allowedListeners),
         }),
         ...(omitIfEmpty(infrastructure) && { infrastructure }),
-        ...(addresses.length > 0 && {
-            addresses: addresses.map(({ type, value }) => ({ type, value })),
-        }),
+        ...(addresses.length > 0 && { addresses }),
         listeners: [
             ...(settings.redirectPort === undefined ? [] : [httpListener]),
             ...settings.listeners.map(buildListener),
@@ -95,10 +89,15 @@ export function buildGatewaySpec(settings: GatewaySettings): Spec {
 
 function buildListener({ secretNames, ...listener }: GatewaySettings["listeners"][number]): object {
     const { tls: { ownCertificate: _, ...given } = {}, ...settings } = listener;
-    const references = given.certificateRefs ?? secretNames.map((name) => ({ name }));
-    const certificateRefs = references.map((reference) => ({ group: "", kind: "Secret", ...reference }));
+    const references =
+        given.certificateRefs ?? secretNames.map((name): pulumi.Unwrap<CertificateRefArgs> => ({ name }));
+    const certificateRefs = references.map(({ group = "", kind = "Secret", ...rest }) => ({
+        group,
+        kind,
+        ...rest,
+    }));
     const tls = terminatesTls(listener)
-        ? { mode: "Terminate", ...given, ...(references.length > 0 && { certificateRefs }) }
+        ? { ...given, mode: given.mode ?? "Terminate", ...(references.length > 0 && { certificateRefs }) }
         : given;
     return {
         ...settings,

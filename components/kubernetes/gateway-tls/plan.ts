@@ -44,16 +44,13 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
     };
     const parent = args.parentGateway;
     const gatewaySettings = {
-        className: args.gatewayClassName,
-        parent: parent && { name: parent.name, namespace: parent.namespace ?? namespace },
-        allowedListeners: args.allowedListeners,
+        ...args,
+        parentGateway: parent && { name: parent.name, namespace: parent.namespace ?? namespace },
         listeners: listeners.map((listener, index) => ({
             ...listener,
             secretNames: uses.filter((use) => use.index === index).map(({ secretName }) => secretName),
         })),
         redirectPort: findRedirectListener(args) ? undefined : getRedirectPort(args),
-        infrastructure: args.infrastructure,
-        addresses: args.addresses,
     };
     return {
         gateway: buildGatewayManifest(common, gatewaySettings, annotations),

@@ -2,14 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { describeIssuer } from "../../api/issuer";
-import { formatKey, type KeySpec } from "../../api/private-keys";
+import type { KeySpec } from "../../api/private-keys";
 import { WAIT_FOR } from "../../readiness";
 import type { Certificate } from "../certificates";
 import type { GatewayPlan } from "../plan";
 import { type DeployedObjects, gatewaySchema } from "../secret-moves";
 import { REQUEST_CHECKS } from "./certificate-requests";
-import { spellArgument } from "../../../../provider/shared/text/naming";
 
 const certificateSchema = z.object({
     kind: z.literal("Certificate"),
@@ -52,15 +50,6 @@ export function findKeyToKeep(
     const own = issued.filter(({ metadata }) => metadata.name === secretName);
     const keys = (own.length > 0 ? own : issued).map(({ spec }) => spec.privateKey);
     return keys.some(({ algorithm }) => algorithm === "RSA") ? undefined : keys[0];
-}
-
-export function findKeptKeyWarnings(deployed: DeployedObjects, plan: GatewayPlan): readonly string[] {
-    const warnings = plan.certificateSettings.flatMap((certificate) => {
-        const key = findKeyToKeep(deployed, certificate);
-        if (key === undefined) return [];
-        return `Certificates of the ${describeIssuer(certificate.issuer)} keep their ${formatKey(key)} keys, although a Vault role only signs RSA keys by default. Set the issuer's ${spellArgument("limits.keyType")} to the role's key_type, which is VaultPki's ${spellArgument("leafKeyType")}.`;
-    });
-    return [...new Set(warnings)];
 }
 
 /** Refuses a change to an issued certificate that the role probably rejects: its secret would serve on until it expires. */

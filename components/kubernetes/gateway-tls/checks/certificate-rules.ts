@@ -22,6 +22,7 @@ const checkListenerSecrets: PlanRule = (args, { uses }, refuse) => {
 };
 
 const checkIssuable: PlanRule = (args, { uses, declared }, refuse) => {
+    const unused = `Unused certificate. Add it to a listener's ${spellArgument("tls.certificateRefs")}, or remove it.`;
     for (const [secret, certificate] of knownEntries(declared)) {
         if (!isGiven(args, "issuer") && !isGiven(certificate, "issuer"))
             refuse(
@@ -30,6 +31,7 @@ const checkIssuable: PlanRule = (args, { uses, declared }, refuse) => {
             );
         const own = uses.filter(({ secretName }) => secretName === secret);
         if (own.some((use) => isGiven(use, "hostname")) || certificate.dnsNames?.length) continue;
+        if (own.length === 0) refuse(`certificates["${secret}"]`, unused);
         const reason = `The certificate in "${secret}" would have no names. Set a host name, or its ${spellArgument("dnsNames")} in ${nameArgument("certificates")}.`;
         for (const { index } of own) refuse(`listeners[${index}].hostname`, reason);
     }
@@ -67,14 +69,6 @@ const checkDeclaredSecrets: PlanRule = ({ certificates }, { uses }, refuse) => {
         const reason = `No certificate is issued into "${secretName}", which the listener "${name}" uses. ${remedy} If the secret contains your own certificate, set ${spellArgument("ownCertificate")}.`;
         refuse(`listeners[${index}].tls.certificateRefs`, reason);
     }
-    const unused = `Unused certificate. Add it to a listener's ${spellArgument("tls.certificateRefs")}, or remove it.`;
-    // With dnsNames, it can be issued before a listener uses it.
-    for (const secret of secrets)
-        if (
-            !uses.some(({ secretName }) => secretName === secret) &&
-            !ifKnown(certificates, secret)?.dnsNames?.length
-        )
-            refuse(`certificates["${secret}"]`, unused);
 };
 
 const checkCoverage: PlanRule = ({ certificates }, { uses }, refuse) => {
@@ -109,9 +103,9 @@ const checkTiming: PlanRule = (args, { declared }, refuse) => {
 export const CERTIFICATE_RULES = [
     checkListenerSecrets,
     checkOwnCertificates,
-    checkIssuable,
     checkIssuerLimits,
     checkDeclaredSecrets,
+    checkIssuable,
     checkCoverage,
     ...requestRules,
     checkTiming,

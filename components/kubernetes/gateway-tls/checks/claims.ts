@@ -1,4 +1,4 @@
-/** Detects Kubernetes objects that two GatewayTls components both declare, since one would overwrite the other. */
+/** Detects Kubernetes objects that one or two GatewayTls components declare twice, since one would overwrite the other. */
 import type * as pulumi from "@pulumi/pulumi";
 import { oncePerRun } from "../../../../provider/engine/classes/engine";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
@@ -37,7 +37,7 @@ export function addClaims(claims: Claims, name: string, plan: GatewayPlan): read
         const key = `${object} in the namespace "${place}"`;
         const owner = claims.get(key);
         if (owner !== undefined) {
-            const reason = `GatewayTls "${owner}" also declares the ${key}. Change one of them.`;
+            const reason = `GatewayTls "${owner}" ${owner === name ? "already" : "also"} declares the ${key}. Change one of them.`;
             return [{ property, reason }];
         }
         claims.set(key, name);

@@ -1,29 +1,18 @@
-/** Defines the fields for a Gateway's host names, ports, labels, annotations and namespace selectors. */
+/** Defines the fields for a Gateway's host names, ports and namespace selectors. */
 import { z } from "zod";
 import { isIP } from "node:net";
 import { domainToASCII } from "node:url";
-import { checkedText, textField } from "../../../shared/arguments/fields";
+import { checkedText } from "../../../shared/arguments/fields";
 import { knownEntries, rule } from "../../../shared/arguments/rules";
-import { allowNoValue, mapOf, schemaFor } from "../../../shared/arguments/schema";
 import { isObject } from "../../../shared/arguments/type-guards";
 import { formatUnquoteHint } from "../../../shared/arguments/validate-args";
-import {
-    isDnsLabel,
-    isHostName,
-    isLabelKey,
-    isLabelValue,
-    isSubdomain,
-    normalizeHostName,
-} from "../../api/names";
-import type { InfrastructureArgs } from "../args";
+import { isDnsLabel, isHostName, normalizeHostName } from "../../api/names";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
-export const secretNameField = textField(
-    isSubdomain,
-    'Invalid secret name. Use lower-case letters, digits, hyphens and dots, such as "shop-tls".',
-);
-
-export const portField = checkedValue<number>(findPortProblem);
+export const portField = z.custom<number>().superRefine((port, context) => {
+    const message = findPortProblem(port);
+    if (message !== undefined) context.addIssue(message);
+});
 
 export const hostNamesField = z.array(checkedText(findHostNameProblem)).check(
     rule((names, refuse) => {
@@ -31,29 +20,6 @@ export const hostNamesField = z.array(checkedText(findHostNameProblem)).check(
             refuse("", `"${name}" is listed twice. Remove one.`);
     }),
 );
-
-const NAME_FORMAT =
-    "at most 63 letters, digits, hyphens, dots and underscores, with a letter or digit at each end";
-const INVALID_KEY = `Invalid key. Use ${NAME_FORMAT}, optionally after a prefix such as "example.org/".`;
-const keyField = textField(isLabelKey, INVALID_KEY);
-const labelMap = mapOf(
-    keyField,
-    entryField((value) => (isLabelValue(value) ? undefined : `Invalid label value. Use ${NAME_FORMAT}.`)),
-);
-
-export const objectLabelsField = allowNoValue(labelMap);
-
-/** An output must have a value here, since an annotation may be what keeps a load balancer internal. */
-export const annotationsField = mapOf(
-    // The API server validates annotation keys case-insensitively.
-    textField((key) => isLabelKey(key.toLowerCase()), INVALID_KEY),
-    entryField(),
-);
-
-export const infrastructureSchema = schemaFor<InfrastructureArgs>().fields({
-    labels: objectLabelsField,
-    annotations: annotationsField,
-});
 
 const SELECTOR_KEYS = ["matchLabels", "matchExpressions"];
 
@@ -98,23 +64,6 @@ export const allowedNamespacesField = z.custom<string | object>().check(
                 );
     }),
 );
-
-function checkedValue<Value>(findProblem: (value: unknown) => string | undefined): z.ZodType<Value> {
-    return z.custom<Value>().superRefine((value, context) => {
-        const message = findProblem(value);
-        if (message !== undefined) context.addIssue(message);
-    });
-}
-
-/** The value of a label or an annotation. Pulumi omits an entry that is null or undefined. */
-function entryField(findProblem?: (value: string) => string | undefined): z.ZodType<string> {
-    return checkedValue((value) => {
-        const text = value ?? "";
-        return typeof text === "string"
-            ? findProblem?.(text)
-            : "Kubernetes only takes strings. Put the value in quotes.";
-    });
-}
 
 export function findPortProblem(port: unknown): string | undefined {
     if (typeof port === "number" && Number.isInteger(port) && port >= 1 && port <= 65_535) return undefined;

@@ -4,21 +4,15 @@ import { textField } from "../../../shared/arguments/fields";
 import { ifKnown, isGiven, knownEntries, refuseAll, refuseIf, rule } from "../../../shared/arguments/rules";
 import { mapOf, schemaFor, type Settings } from "../../../shared/arguments/schema";
 import { alertRuleFields, type AlertRuleArgs } from "../../alerts";
-import { namespaceField } from "../../api/fields";
+import { labelsField, namespaceField, objectNameField, secretNameField } from "../../api/fields";
 import { CERT_MANAGER_GROUP, describeIssuer } from "../../api/issuer";
 import { isSubdomain } from "../../api/names";
 import { readinessFields } from "../../readiness";
 import { validateAnnotations } from "../annotations";
-import type { AddressArgs, GatewayTlsArgs, ParentGatewayArgs } from "../args";
+import type { AddressArgs, GatewayTlsArgs, InfrastructureArgs, ParentGatewayArgs } from "../args";
 import { findRedirectListener, getPort, getRedirectPort, isManaged, REDIRECT_LISTENER } from "../listeners";
 import { certificateSchema, issuerSchema } from "./certificate-schema";
-import {
-    allowedNamespacesField,
-    annotationsField,
-    infrastructureSchema,
-    objectLabelsField,
-    secretNameField,
-} from "./fields";
+import { allowedNamespacesField } from "./fields";
 import { listenersSchema, redirectField, routeSchema } from "./listener-schema";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
@@ -36,11 +30,6 @@ const GATEWAY_ONLY_ARGS = [
     "redirectHttp",
 ] as const;
 
-const routeNameField = textField(
-    isSubdomain,
-    'Invalid route name. Use lower-case letters, digits, hyphens and dots, such as "shop".',
-);
-
 export const gatewaySchema = schemaFor<GatewayTlsArgs>()
     .fields({
         namespace: namespaceField,
@@ -57,12 +46,12 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
         issuer: issuerSchema,
         listeners: listenersSchema,
         certificates: mapOf(secretNameField, certificateSchema),
-        routes: mapOf(routeNameField, routeSchema).default({}),
+        routes: mapOf(objectNameField, routeSchema).default({}),
         redirectHttp: redirectField,
         alerts: schemaFor<AlertRuleArgs>().fields(alertRuleFields),
-        infrastructure: infrastructureSchema,
-        annotations: annotationsField.default({}),
-        labels: objectLabelsField,
+        infrastructure: schemaFor<InfrastructureArgs>().fields({ labels: labelsField }),
+        annotations: z.custom<Record<string, string>>().default({}),
+        labels: labelsField,
         ...readinessFields,
     })
     .check(

@@ -8,7 +8,7 @@ import { formatUnquoteHint } from "../../../shared/arguments/validate-args";
 import { namespaceField } from "../../api/fields";
 import { isDnsLabel } from "../../api/names";
 import type { ListenerArgs, RouteArgs, RouteRuleArgs } from "../args";
-import { describeBinding, isManaged } from "../listeners";
+import { isManaged } from "../listeners";
 import {
     allowedNamespacesField,
     findDuplicates,
@@ -78,13 +78,6 @@ export const listenersSchema = z
                     "",
                     `Two listeners are named "${name}", so routes cannot tell them apart. Use a different name for each.`,
                 );
-        }),
-        rule((listeners, refuse) => {
-            const bindings = listeners
-                .filter((listener) => !isGiven(listener, "hostname") || ifKnown(listener, "hostname"))
-                .map(describeBinding);
-            for (const binding of findDuplicates(bindings))
-                refuse("", `Two listeners are for ${binding}, and only one of them would serve. Remove one.`);
         }),
     );
 

@@ -3,8 +3,8 @@ import { ifKnown, isGiven, knownEntries } from "../../../shared/arguments/rules"
 import { certificateCovers, isWildcard, listenerAccepts } from "../../api/names";
 import { resolveDnsNames } from "../certificates";
 import { ANY_HOST } from "../listeners";
-import { expandAllowed, getRedirectName } from "../manifests";
-import { getRouteKind, groupRedirects } from "../routes";
+import { expandAllowed } from "../manifests";
+import { getRouteKind } from "../routes";
 import type { PlanRule } from "../secrets";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
@@ -59,14 +59,4 @@ const checkHostNames: PlanRule = ({ routes, listeners }, { uses, declared }, ref
     }
 };
 
-const checkRedirectNames: PlanRule = (args, { gatewayName }, refuse) => {
-    const reason =
-        "The route that redirects from HTTP has the same name, and one would replace the other. Use another name.";
-    for (const key of groupRedirects(args).map((group) => getRedirectName(gatewayName, group))) {
-        const route = args.routes[key];
-        if (route === undefined || getRouteKind(args, route) !== "HTTPRoute") continue;
-        if ((route.namespace ?? args.namespace) === args.namespace) refuse(`routes["${key}"]`, reason);
-    }
-};
-
-export const ROUTE_RULES = [checkListeners, checkNamespaces, checkHostNames, checkRedirectNames];
+export const ROUTE_RULES = [checkListeners, checkNamespaces, checkHostNames];

@@ -167,7 +167,8 @@ export function reviewServedHosts(
     };
     // A name that has left the arguments is not masked with them.
     const hadSecrets = deployed.some(({ secretNames }) => secretNames?.includes("spec"));
-    const mask = ({ host }: Move) => (hadSecrets && !listHosts(after).includes(host) ? "[secret]" : host);
+    const mask = ({ host }: Move) =>
+        hadSecrets && !listHosts(after).includes(host) ? "[secret]" : host === ANY_HOST ? "any host" : host;
     const moves = listMoves(before, after);
     const report = (check: (move: Move, plan: GatewayPlan) => string | undefined): readonly string[] => {
         const texts = moves.map((move) => check(move, plan));

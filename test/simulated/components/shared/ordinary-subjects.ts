@@ -94,7 +94,8 @@ export const DECIDED: Readonly<Record<string, string>> = {
         "A listener's secret decides which certificate has its host, but cannot change alone.",
     "^GatewayTls\\.certificates\\.\\*\\.dnsNames\\b.*(alerts|certificate-\\w+)\\.spec":
         "They are the certificate's names, which must cover its listeners.",
-    "^GatewayTls\\.infrastructure\\.parametersRef\\.group: .*gateway\\.spec": "It is part of the spec.",
+    "^GatewayTls\\.(infrastructure\\.parametersRef\\.group|.*certificateRefs\\.\\*\\.(kind|group)): .*gateway\\.spec":
+        "It is part of the spec.",
     "^HsmCluster\\.signed\\.cluster: example-access\\.access ": "The record has the certificate's expiry.",
     "^GatewayTls\\.labels\\b.*alerts\\.metadata": "The sample's ruleLabels have the same keys, and win.",
     ": example-access\\.secretAccess is unknown":

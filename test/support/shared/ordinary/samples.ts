@@ -20,6 +20,7 @@ const SAMPLES: Readonly<Record<string, unknown>> = {
     ...each("roleArn sealUsers.* breakGlass.*", `${IAM}:role/other`),
     ...each("managedPolicies.* permissionsBoundary", `${IAM}:policy/other`),
     ...each("serverName reservedNames.* allowImpersonationOf.*", "other.example.net"),
+    ...each("GatewayTls.listeners.*.protocol", "TLS"),
     ...each("domains.* permittedDnsDomains.*", "example.org"),
     ...each("hostnames.* dnsNames.* GatewayTls.certificates.*.commonName", "shop.example.org"),
     ...each("caBundle VaultMonitoring.certificates.*", PEM),

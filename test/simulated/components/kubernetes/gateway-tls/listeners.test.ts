@@ -10,6 +10,7 @@ import {
     PLAIN,
     refusals,
     route,
+    RULE,
     UNCERTIFIED,
 } from "../../../../support/kubernetes/gateway-arguments";
 import { useQuietConsole } from "../../../../unit/components/vault/scripted-providers";
@@ -19,8 +20,9 @@ const [SHOP] = LEAST.listeners;
 const HTTP = { name: "plain", protocol: "HTTP" };
 const SAME = { namespaces: { from: "Same" } };
 const declare = (changes: object) => declareObjects({ ...BARE, issuer: PLAIN, ...changes });
-const program = (changes: object) => () =>
-    void new GatewayTls("edge", { ...BARE, issuer: PLAIN, ...changes });
+const program = (changes: object) => () => {
+    new GatewayTls("edge", { ...BARE, issuer: PLAIN, ...changes });
+};
 const use = (...names: string[]) => ({ certificateRefs: names.map((name) => ({ name })) });
 const inNamespaces = (...values: string[]) => ({
     matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values }],
@@ -131,11 +133,6 @@ test.each<[string, object, object]>([
     ['Use "HTTPS"', one({ protocol: "https", port: 443 }), one({ protocol: "HBONE", port: 15_008 })],
     ["Invalid wildcard", one({ hostname: "*.internal" }), one({ hostname: "*.internal", protocol: "HTTP" })],
     [
-        "Two listeners are for any host on port 80",
-        { listeners: [HTTP, { name: "tcp", protocol: "TCP", port: 80 }] },
-        { listeners: [HTTP, { name: "udp", protocol: "UDP", port: 80 }] },
-    ],
-    [
         "already uses port 80",
         beside({ name: "tcp", protocol: "TCP", port: 80 }),
         beside({ name: "udp", protocol: "UDP", port: 80 }),
@@ -171,6 +168,20 @@ test.each<[string, object, object]>([
 ])("refuses with %s, but not the nearest safe arguments", (reason, faulty, safe) => {
     expect(refusals({ issuer: PLAIN, ...faulty })).toEqual([expect.stringContaining(reason)]);
     expect(refusals({ issuer: PLAIN, ...safe })).toEqual([]);
+});
+
+const onPort80 = (protocol: string) => ({ listeners: [HTTP, { name: "other", protocol, port: 80 }] });
+const routeNamed = (key: string) => ({
+    redirectHttp: true,
+    routes: { [key]: { listener: "shop", rules: [RULE] } },
+});
+
+test.each([
+    ["listener for any host on port 80", onPort80("TCP"), onPort80("UDP")],
+    ['HTTPRoute "platform-https-443"', routeNamed("platform-https-443"), routeNamed("platform-https")],
+])("refuses a second %s", async (object, faulty, safe) => {
+    await expect(deploy(program(faulty))).rejects.toThrow(`already declares the ${object}`);
+    await deploy(program(safe));
 });
 
 test.each<[object, object, RegExp]>([

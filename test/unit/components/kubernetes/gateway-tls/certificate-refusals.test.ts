@@ -5,7 +5,6 @@ import {
     RULE,
     WILD,
     certificate,
-    many,
     one,
     reference,
     refusals,
@@ -17,7 +16,7 @@ describe("refused, with what to do", () => {
         [
             "a certificate without name",
             { certificates: { "": {} } },
-            'certificates[""]: Invalid secret name. Use lower-case letters, digits, hyphens and dots, such as "shop-tls".',
+            'certificates[""]: Invalid secret name. Use lower-case letters, digits, hyphens and dots.',
         ],
         [
             "a certificate that nobody uses",
@@ -117,7 +116,7 @@ describe("refused, with what to do", () => {
         [
             "a route's name",
             { routes: { Shop: { listener: "shop", rules: [{ service: "shop", port: 80 }] } } },
-            'routes["Shop"]: Invalid route name. Use lower-case letters, digits, hyphens and dots, such as "shop".',
+            'routes["Shop"]: Invalid name in Kubernetes. Use lower-case letters, digits, hyphens and dots.',
         ],
         [
             "a route to no listener",

@@ -4,14 +4,7 @@ import { expect, test } from "@jest/globals";
 import { withoutDependencies, findDependencies } from "../../../../../components/shared/output-dependencies";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
-import {
-    LEAST,
-    many,
-    PLAIN,
-    refusals,
-    RULE,
-    parseAndPlan,
-} from "../../../../support/kubernetes/gateway-arguments";
+import { LEAST, PLAIN, refusals, RULE, parseAndPlan } from "../../../../support/kubernetes/gateway-arguments";
 import { children } from "../../../../support/shared/components/children";
 
 const ARGS = {
@@ -150,7 +143,6 @@ test.each<[object, string]>([
     [{ labels: { owner: "shop@example.org" } }, 'labels["owner"]'],
     [{ labels: { "a/b/c": "d" } }, 'labels["a/b/c"]'],
     [{ labels: { version: 2 } }, 'labels["version"]'],
-    [{ annotations: { "my team": "shop" } }, 'annotations["my team"]'],
 ])("refuses what the API server would, case %#", (changes, property) => {
     expect(properties(changes)).toEqual([property]);
 });

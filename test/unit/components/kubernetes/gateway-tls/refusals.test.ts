@@ -64,16 +64,6 @@ describe("refused, with what to do", () => {
             'listeners: Two listeners are named "shop", so routes cannot tell them apart. Use a different name for each.',
         ],
         [
-            "two of one place",
-            {
-                listeners: [
-                    ...LEAST.listeners,
-                    { name: "web", hostname: "shop.priv.example.org", port: 443 },
-                ],
-            },
-            'listeners: Two listeners are for "shop.priv.example.org" on port 443, and only one of them would serve. Remove one.',
-        ],
-        [
             "an address",
             one({ hostname: "10.0.0.1" }),
             'listeners[0].hostname: "10.0.0.1" is an IP address, and Gateway API only accepts names. Use a host name.',
@@ -217,15 +207,6 @@ describe("refused, with what to do", () => {
             "a wildcard that the role does not allow",
             one({ hostname: "*.priv.example.org" }),
             'listeners[0].hostname: "*.priv.example.org" is a wildcard, which the role of the ClusterIssuer "vault" does not allow. List the host names, or allow wildcards in the role.',
-        ],
-        [
-            "a route of the redirect's name",
-            {
-                gatewayName: "gw",
-                redirectHttp: true,
-                routes: { "gw-https-443": { listener: "shop", rules: [{ service: "shop", port: 80 }] } },
-            },
-            'routes["gw-https-443"]: The route that redirects from HTTP has the same name, and one would replace the other. Use another name.',
         ],
         [
             "an issuer's annotation beside certificates",

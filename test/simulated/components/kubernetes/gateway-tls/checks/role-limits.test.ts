@@ -139,7 +139,7 @@ describe("a deployment", () => {
         expect(listSpecs(stack)).toMatchObject([EC, EC]);
         expect(await stack.preview(program)).toMatchObject({
             changes: [],
-            warnings: [expect.stringContaining("keep their EC-P256 keys")],
+            warnings: [],
         });
         const stated = await stack.preview(declare({ limits: { domains, keyType: "rsa" } }, { listeners }));
         expect(listSpecs(stated)).toMatchObject([RSA, RSA]);
