@@ -14,7 +14,7 @@ import {
     withDeployRole,
     type Kind,
 } from "../../../../unit/components/shared/gates/programs";
-import { warn } from "../../../../../components/shared/warn";
+import { warnNow } from "../../../../../components/shared/warn";
 
 useGates();
 
@@ -30,7 +30,7 @@ async function construct(kind: Kind, changes: object, warning?: string) {
     });
     return () => {
         const { component } = constructComponent(classOf(kind), "gate", args, {});
-        if (warning !== undefined) warn(warning, component);
+        if (warning !== undefined) warnNow(warning, component);
     };
 }
 
