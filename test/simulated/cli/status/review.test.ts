@@ -100,3 +100,31 @@ test(
     },
     LIMIT,
 );
+
+test("lists each further principal and issuer of a role once", async () => {
+    const allow = (Principal: object, Condition: object, Action = "sts:AssumeRole") => ({
+        Effect: "Allow",
+        Principal,
+        Action,
+        Condition,
+    });
+    const statements = [
+        allow({ AWS: "210987654321" }, { ArnLike: { "aws:PrincipalArn": `${ROLE}ops-*` } }),
+        allow({ Service: "ec2.amazonaws.com" }, {}),
+        allow(
+            { Federated: "accounts.google.com" },
+            { StringEquals: { "accounts.google.com:sub": "17" } },
+            "sts:AssumeRoleWithWebIdentity",
+        ),
+    ];
+    const oidc = { issuer: "https://sso.example.org", clientIds: ["aws"] };
+    const { listRows } = await reviewProgram(
+        () => new FederatedCredentials("sso", { oidc, roles: { ops: { trust: { statements } } } }),
+    );
+    expect(listRows("sign-in")).toEqual([
+        expect.stringMatching(/^17: as role ops, from https:..accounts.google.com/),
+        expect.stringMatching(/^210987654321: as role ops, aws:principalarn .*ops-\*/),
+        expect.stringMatching(/^ec2.amazonaws.com: as role ops/),
+    ]);
+    expect(listRows("trust")).toBeUndefined();
+});

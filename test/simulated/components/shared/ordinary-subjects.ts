@@ -67,7 +67,7 @@ export const REFUSED: Readonly<Record<string, string>> = {
     "^FederatedCredentials\\.guard(\\.targets)?$": "Losing them ends a protection.",
     "^VaultCluster\\.product$": "Vault and OpenBao cannot share a Raft cluster.",
     "^VaultCluster\\.clusterName$": "It names the group of nodes, which hold the data.",
-    "^FederatedCredentials\\.(saml\\.name|roles\\.\\*\\.path)$":
+    "^FederatedCredentials\\.(saml\\.name|roleNamePrefix|roles\\.\\*\\.path)$":
         "It is part of an ARN that the identity provider sends.",
 };
 
