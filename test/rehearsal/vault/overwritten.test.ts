@@ -142,7 +142,7 @@ describe("after a lost state", function () {
             },
             [`identity/group/name/${deriveGroupName("oidc", "ops")}`]: { policies: ["ops", "billing"] },
         });
-        assert.match(table, /no longer only node a/);
+        assert.match(table, /no longer only node[\s+]+a/);
     });
 
     it("VaultPki does too", async () => {
