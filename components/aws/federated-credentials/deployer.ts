@@ -4,7 +4,7 @@ import { hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { fetchProvider, listDeclared, toProvider } from "../../../provider/engine/classes/internals";
 import { compareGates, losesEverybody } from "../../../provider/shared/access/compare";
 import type { Deployer } from "../../../provider/shared/access/deployer";
-import { readCondition, type Entry } from "../../../provider/shared/access/gate";
+import { readCondition, type Entry, type Gate } from "../../../provider/shared/access/gate";
 import { allowsAction } from "../../../provider/shared/access/rights";
 import { passesUnconfirmed } from "../../../provider/shared/access/review";
 import type { Answer, DeployerLookup } from "../../shared/access/deployer";
@@ -37,6 +37,15 @@ export function mayLeadTo({ conditions, role, hasAllRights }: Entry, trustPolicy
         [...trustPolicy.matchAll(/:role\/(?:[^"]*\/)?([^"/]+)"/g)].some(([, named]) => named === name) ||
         (hasAllRights !== true &&
             role?.rights?.some((right) => allowsAction(right, "sts:AssumeRole")) === true)
+    );
+}
+
+/** Returns whether the roles do not all depend on one identity provider. */
+function trustsSeveral(gates: readonly Gate[]): boolean {
+    const signIns = gates.flatMap(({ entries }) => entries).filter(({ conditions }) => !conditions.principal);
+    return (
+        new Set(signIns.map(({ conditions }) => readCondition(conditions.providerName ?? conditions.issuer)))
+            .size > 1
     );
 }
 
@@ -120,6 +129,7 @@ export function createRoleLookup(
             if (!passesForAnyRole && !passesUnconfirmed({ ...change, deployer: ROLE }))
                 return (await askLikely()) ?? unknown;
             if (isChildChanging) {
+                if (!passesForAnyRole && trustsSeveral(change.deployed)) return unknown;
                 const likely = await askLikely();
                 // All roles share the identity provider, and one keeps a way in, so its change alone locks none out.
                 if (!(await startChange("the identity provider", likely))) return likely ?? unknown;

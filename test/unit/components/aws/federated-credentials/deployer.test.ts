@@ -128,6 +128,20 @@ describe.each([
     });
 });
 
+test("the identity provider waits if only a role with a second issuer would keep its access", async () => {
+    const provider = { oidc: { issuer: "https://other.example.org", clientIds: ["aws"] } };
+    const withClients = (...clientIds: string[]) => [
+        describeGate("ci", { oidc: { issuer: "https://ci.example.org", clientIds } }, [
+            { name: "deploy", subjects: ["main"] },
+            { name: "other", subjects: ["main"], provider },
+        ]),
+    ];
+    const change = (...ids: string[]) =>
+        ask({ deployed: withClients("aws"), planned: withClients(...ids) }, "declared", true, ["audit"]);
+    expect(await change("new")).toEqual(["unknown"]);
+    expect(await change("aws", "new")).toEqual(["attempt", "child", "transform"]);
+});
+
 test("the identity provider stays as it is if the provider in the options shows a lock-out", async () => {
     const change = { ...ROLE_REMOVAL, ...NEW_CLIENT, locksOutLikely: true };
     expect(await ask(change, "declared", true, ["audit"])).toEqual(["declared"]);
