@@ -146,7 +146,7 @@ function requirePrincipal(principal: string, { isOpen = false }: TrustingRole): 
         principal: principal === "*" ? { like: "*" } : { equals: namePrincipal(principal) },
         ...(!isOpen && { [TIED]: { equals: APPLIES } }),
     };
-    return { conditions, how: [] };
+    return { conditions, how: [[principal, "principal"]] };
 }
 
 /**

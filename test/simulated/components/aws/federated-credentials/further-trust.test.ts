@@ -109,6 +109,19 @@ test.each<[string, object, RegExp]>([
     ]);
 });
 
+test("the row of an account names it once, however the account is spelt", async () => {
+    const state = await deploy(
+        trusting(assume({ AWS: "210987654321" }), assume({ Service: "ec2.amazonaws.com" })),
+    );
+    const withRoot = trusting(
+        assume({ AWS: "arn:aws:iam::210987654321:root" }),
+        assume({ Service: "ec2.amazonaws.com" }),
+    );
+    expect((await up(state, withRoot)).printed).toBe("");
+    const { printed } = await up(state, trusting(assume({ Service: "ec2.amazonaws.com" })), {}, "x");
+    expect(printed).toMatch(/- 210987654321: as role api( This|$)/);
+});
+
 test("an empty `trust` changes nothing about a role with every condition", async () => {
     const role = {
         claims: { amr: ["mfa"] },
