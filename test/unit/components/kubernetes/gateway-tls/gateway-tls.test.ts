@@ -283,7 +283,7 @@ describe("the component", () => {
             {
                 ...ARGS,
                 namespace: pulumi.output("infra"),
-                issuer: { ...ARGS.issuer, name: pulumi.output("vault") },
+                issuer: { name: pulumi.output("vault"), kind: "ClusterIssuer" },
                 listeners: [{ name: "shop", hostname: pulumi.output("shop.priv.example.org") }],
             },
         ],
