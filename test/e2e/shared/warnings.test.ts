@@ -35,7 +35,7 @@ it("a warning shows once on the real engine, and `status` lists it afterwards", 
     this.timeout(OPENING);
     const directory = mkdtempSync(join(tmpdir(), "portcullis-warnings-"));
     const saying = (texts: readonly string[], name = "first") => ({
-        program: () => Promise.resolve(void new Speaker(name, texts)),
+        program: () => Promise.resolve({ urn: new Speaker(name, texts).urn }),
     });
     try {
         const [workDir, cli] = [resolve(__dirname, "..", "..", ".."), await findPulumi()];

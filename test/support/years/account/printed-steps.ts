@@ -78,7 +78,8 @@ const UPDATE_PHRASES: readonly Phrase[] = [
 const TABLE =
     /^(?:This update (?:grants|adds rules)|Who gets in|Removed from the program|Still admitted|These rules, which).*(?:\n[ +~-].*)*/gm;
 /** The sections of `status` that ask for nothing. */
-const INFORMATION = /^(?:project\/stack|Expires in more than|Replaced, but|Access to |Notes and warnings|OK:)/;
+const INFORMATION =
+    /^(?:project\/stack|Expires in more than|Replaced, but|Access to |Notes and warnings|OK:)/;
 
 export function readUpdate(printed: readonly string[]): Steps {
     return readSteps(printed.join("\n").replaceAll(TABLE, ""), UPDATE_PHRASES);

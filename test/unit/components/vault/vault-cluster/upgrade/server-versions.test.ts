@@ -81,15 +81,16 @@ test("OpenBao 2.6 takes the plugin, Vault does not, and it may be in the publish
     ]);
 });
 
-test.each<["openbao" | "vault", string, string]>([
-    ["openbao", "2.6.2", "is no longer maintained"],
-])("%s %s gets a warning", (product, version, words) => {
-    for (const binary of [
-        { path, version },
-        { url: of(product, version), sha256: "" },
-    ])
-        expect(listVersionWarnings(product, binary)).toEqual([expect.stringContaining(words)]);
-});
+test.each<["openbao" | "vault", string, string]>([["openbao", "2.6.2", "is no longer maintained"]])(
+    "%s %s gets a warning",
+    (product, version, words) => {
+        for (const binary of [
+            { path, version },
+            { url: of(product, version), sha256: "" },
+        ])
+            expect(listVersionWarnings(product, binary)).toEqual([expect.stringContaining(words)]);
+    },
+);
 
 test("the releases that tests run get no warning, nor do their patches and older maintained ones", () => {
     expect(listVersionWarnings("openbao", { path, version: NEWEST_OPENBAO_VERSION })).toEqual([]);
