@@ -145,11 +145,6 @@ describe("a warning about the program", () => {
 /** Arguments that make each component's first program warn, or print a note. Others are given `retainOnDelete`. */
 const UNWISE: Readonly<Record<string, Bag>> = {
     DevelopmentVault: {},
-    GatewayTls: {
-        listeners: [{ name: "all", hostname: "*.example.org", tls: { certificateRefs: [{ name: "all" }] } }],
-        certificates: { all: { dnsNames: ["shop.example.org"] } },
-        routes: {},
-    },
     HsmCluster: { hsmCount: 1 },
     OfflineAuthority: {},
     ProductionVault: {},
