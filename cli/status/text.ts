@@ -80,8 +80,9 @@ function formatUrgentSections(report: StackReport, details: boolean): readonly L
         withHeading("Not checked:", formatLists(report, "unchecked")),
         withHeading(
             "Notes and warnings about the program:",
+            // They are not wrapped, because some have a command to copy.
             (report.warnings ?? []).flatMap(({ component, text }) =>
-                text.split("\n").flatMap((line, index) => formatItem(index === 0 ? component : "", line)),
+                `${component}: ${text}`.split("\n").map((line) => `  ${sanitizeLine(line)}`),
             ),
         ),
     ];

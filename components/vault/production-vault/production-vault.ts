@@ -30,7 +30,7 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
  * A Vault cluster whose root CA's key stays offline. It composes OfflineAuthority, VaultCluster,
  * VaultInitialization, a Vault provider, VaultPki and VaultAccess, and needs no Kubernetes.
  *
- * Setup takes three runs of `pulumi up`, and each preview names the next step. The first run makes the CSRs. The second,
+ * Setup takes three runs of `pulumi up`, and each names the next step. The first run makes the CSRs. The second,
  * once their certificates are in `folder`, starts and initialises the cluster. The third, with issuer.pem, lets Vault
  * issue certificates. An output is empty until the run that creates it.
  */

@@ -6,6 +6,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { assessStack } from "../../../cli/status/assess";
+import { formatReport } from "../../../cli/status/text";
+import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { pki } from "../../../sdk";
 import { OfflineAuthority, type OfflineAuthorityArgs, type SignedArgs } from "../../../sdk/vault";
 import { decryptPrivateKey } from "../../../provider/pki/x509/keys";
@@ -142,11 +145,11 @@ describe("OfflineAuthority on the real engine", function () {
         operator.write("vault.csr", server);
     });
 
-    it("is signed by the commands that it names", async () => {
-        const { diagnostics } = await stack.preview();
-        const warnings = diagnostics.map(({ message }) => message).join("\n");
+    it("is signed by the commands that `status` still names", async () => {
+        const state = parseStateDetails(JSON.stringify(await stack.exportState()), "state.json");
+        const warnings = formatReport(assessStack(state, { now: new Date(), until: new Date() }));
         // As an operator would copy them: what stands behind a command in parentheses is a note.
-        const commands = [...warnings.matchAll(/^ {2}portcullis sign (.+?) {3}\(/gm)].map(
+        const commands = [...warnings.matchAll(/^ +portcullis sign (.+?) +\(/gm)].map(
             ([, text = ""]) => text,
         );
         assert.equal(commands.length, 3, warnings);
