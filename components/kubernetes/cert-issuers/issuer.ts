@@ -7,7 +7,7 @@ import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { inform, warn } from "../../shared/warn";
+import { inform, warnNow } from "../../shared/warn";
 import {
     describeWait,
     formatDescribeCommand,
@@ -128,7 +128,7 @@ async function warnAboutUntestedChange(
     const changed =
         planned && Object.keys(planned).find((key) => !isDeepStrictEqual(planned[key], deployed[key]));
     if (changed === undefined) return;
-    warn(
+    warnNow(
         `${spellArgument(`vault["${name}"].${changed}`)} changes. The issuer reports Ready even if Vault refuses to sign, so a wrong path or policy only shows at the next renewal. After the update, run \`cmctl renew <certificate> -n <namespace>\`, and check the result with \`kubectl get certificaterequest -n <namespace>\`.`,
         context.parent,
     );

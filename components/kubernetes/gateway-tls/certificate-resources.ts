@@ -7,7 +7,7 @@ import { isDeferred } from "../../shared/arguments/type-guards";
 import { refuseArgument } from "../../shared/guard";
 import type { DeployedContext } from "../../shared/labels";
 import { isRenderingYaml } from "../../shared/rendering";
-import { inform, warn } from "../../shared/warn";
+import { inform, warnNow } from "../../shared/warn";
 import {
     describeRetry,
     describeWait,
@@ -143,7 +143,7 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
         const problem = `The Certificate "${object.name}" was not ready when Pulumi last read it`;
         const remedy = `\`${formatDescribeCommand(object)}\` says why. ${describeRetry(object)} Once it is ready, run \`pulumi up --refresh\`.`;
         if (!blocksGateway) {
-            warn(`${problem}, so the certificate in its secret may expire. ${remedy}`, component);
+            warnNow(`${problem}, so the certificate in its secret may expire. ${remedy}`, component);
             return;
         }
         const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set ${nameArgument("waitForReady", "false")}.`;

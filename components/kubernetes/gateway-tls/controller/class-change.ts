@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { isRenderingYaml } from "../../../shared/rendering";
-import { inform, warn } from "../../../shared/warn";
+import { inform, warnNow } from "../../../shared/warn";
 import { getReadyTimeoutMs } from "../../readiness";
 import type { CertificateContext } from "../certificate-resources";
 import { buildGateway } from "../inputs";
@@ -37,7 +37,7 @@ export async function checkClassChange(context: CertificateContext): Promise<voi
     const wasSecret = children.some(({ secretNames }) => secretNames?.includes("spec"));
     const move = `The listeners move from the ${last.kind} "${wasSecret ? "[secret]" : last.name}" to the ${next.kind} "${next.name}", and usually get a new address.`;
     if (args.waitForReady === false) {
-        warn(
+        warnNow(
             `${move} If no controller serves "${next.name}", their hosts go down. To check that first, remove ${nameArgument("waitForReady", "false")}.`,
             component,
         );

@@ -7,7 +7,7 @@ import { PortcullisError } from "../../../../provider/shared/errors";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isRenderingYaml } from "../../../shared/rendering";
 import type { DeployedChild, ReadChildren } from "../../../shared/state/find-deployment";
-import { inform, warn } from "../../../shared/warn";
+import { inform, warnNow } from "../../../shared/warn";
 import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
 import type { CertificateContext, DeclaredCertificate } from "../certificate-resources";
 import type { DeclaredObject } from "../resources";
@@ -152,7 +152,7 @@ async function reportProblems(
             ? ""
             : ` To wait for it, set ${nameArgument("waitForReady", "true")}; to skip the check, \`false\`.`;
     for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))
-        warn(
+        warnNow(
             `${describeReport(report, "is not verified, and may not serve yet")} The next update checks again.${hint}`,
             component,
         );

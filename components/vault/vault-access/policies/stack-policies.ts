@@ -9,7 +9,7 @@ import { mapEntries, readCondition, type Entry, type Gate } from "../../../../pr
 import type { Context } from "../../../shared/component";
 import { findDependencies } from "../../../shared/output-dependencies";
 import { readRegistered, watchNeighbours } from "../../../shared/state/stack-policies";
-import { warn } from "../../../shared/warn";
+import { warnNow } from "../../../shared/warn";
 import { listKnown, type PlannedRole, type PlannedSettings } from "../planned";
 import { normalizePolicies, type AccessSettings } from "../settings";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
@@ -108,7 +108,7 @@ export async function warnOfMissingPolicies(
     const names = normalizePolicies(holders.flatMap(({ policies }) => listKnown(policies)));
     for (const [name, next = name] of await findNames(names))
         if (next !== name)
-            warn(
+            warnNow(
                 `The stack's policy "${name}" gets another name, but groups or roles still name it. Without it, they lose its permissions. Give them the policy's output ${quoteArgument("name")}, which follows a rename.`,
                 parent,
             );
