@@ -79,13 +79,20 @@ function formatUrgentSections(report: StackReport, details: boolean): readonly L
         withHeading("Beside the program, and no fault:", formatLists(report, "additions")),
         withHeading("Not checked:", formatLists(report, "unchecked")),
         withHeading(
-            "Notes and warnings about the program:",
-            // They are not wrapped, because some have a command to copy.
-            (report.warnings ?? []).flatMap(({ component, text }) =>
-                `${component}: ${text}`.split("\n").map((line) => `  ${sanitizeLine(line)}`),
-            ),
+            `Notes and warnings about the program${details ? "" : ", which --details has whole"}:`,
+            formatWarnings(report, details),
         ),
     ];
+}
+
+/** A whole one is not wrapped, because it may have a command to copy. */
+function formatWarnings({ warnings = [] }: StackReport, details: boolean): Lines {
+    return warnings.flatMap(({ component, text }) => {
+        const whole = text.startsWith(`${component}: `) ? text : `${component}: ${text}`;
+        if (details) return whole.split("\n").map((line) => `  ${sanitizeLine(line)}`);
+        const [first, ...rest] = wrapText(sanitizeLine(whole), LINE_WIDTH - 4);
+        return `  ${first ?? ""}${rest.length === 0 ? "" : " …"}`;
+    });
 }
 
 /** Names the emergency page, if something that needs attention has expired. */

@@ -14,8 +14,8 @@ export interface DeployedAccounts {
     readonly providers: readonly string[];
     /** Whether the stack has rules, CAs or keys of OUTSCALE's own provider. */
     readonly hasOtherHolders: boolean;
-    /** The criteria of the rules outside AccountMfa that have no secret. An account has room for few. */
-    readonly singleRules: readonly object[];
+    /** The criteria of the rules outside AccountMfa that have no secret. Only a new rule is sent them. */
+    readonly singleRules?: readonly object[];
 }
 
 /** A resource that the running program declares. */

@@ -11,11 +11,30 @@ const CRITERIA = ["caIds", "cns", "ipRanges"];
 const TYPE_PREFIXES = toEngineTypes("outscale:");
 const PROVIDER_TYPES = [PACKAGE, DYNAMIC_PACKAGE].map((name) => `pulumi:providers:${name}`);
 
-/** Resolves to JSON, or to undefined if the state cannot be read. The provider then asks the CLI, or refuses. */
-export const describeAccounts = oncePerRun(async () => {
+const readSummary = oncePerRun(async () => {
     const state = await readStackState();
-    return "resources" in state ? JSON.stringify(summarizeState(state.resources)) : undefined;
+    if (!("resources" in state)) return undefined;
+    const rules = state.resources.filter(({ type }) => type.endsWith(":ApiAccessRule"));
+    const singleRules = rules
+        .filter(({ types }) => !types.includes(":AccountMfa$"))
+        .filter(({ secretNames = [] }) => !secretNames.some((name) => CRITERIA.includes(name)))
+        .map(({ outputs }) => Object.fromEntries(CRITERIA.map((name) => [name, outputs[name]])));
+    const accounts = summarizeState(state.resources);
+    return {
+        names: new Set(rules.map(({ name }) => name)),
+        brief: JSON.stringify(accounts),
+        whole: JSON.stringify({ ...accounts, singleRules }),
+    };
 });
+
+/**
+ * Resolves to JSON, or to undefined if the state cannot be read. The provider then asks the CLI, or refuses.
+ * @param ruleName given by an ApiAccessRule. Only a new one is told of the others, one of which it may succeed.
+ */
+export async function describeAccounts(ruleName?: string): Promise<string | undefined> {
+    const summary = await readSummary();
+    return ruleName === undefined || summary?.names.has(ruleName) ? summary?.brief : summary?.whole;
+}
 
 function summarizeState(resources: readonly DeployedResource[]): DeployedAccounts {
     const groups = new Map<string, DeployedAccounts["resources"]>();
@@ -32,14 +51,5 @@ function summarizeState(resources: readonly DeployedResource[]): DeployedAccount
         .filter(({ type }) => PROVIDER_TYPES.includes(type))
         .map(({ name }) => explicitProviderName(name) ?? "");
     const hasOtherHolders = resources.some(({ type }) => OTHER_OUTSCALE_TYPES.test(type));
-    const singleRules = resources
-        .filter(({ type, types }) => type.endsWith(":ApiAccessRule") && !types.includes(":AccountMfa$"))
-        .filter(({ secretNames = [] }) => !secretNames.some((name) => CRITERIA.includes(name)))
-        .map(({ outputs }) => Object.fromEntries(CRITERIA.map((name) => [name, outputs[name]])));
-    return {
-        resources: [...groups.values()].flat(),
-        providers: [...new Set(providers)],
-        hasOtherHolders,
-        singleRules,
-    };
+    return { resources: [...groups.values()].flat(), providers: [...new Set(providers)], hasOtherHolders };
 }

@@ -92,7 +92,10 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             ...(canRunProviders() && { [STACK_INPUT]: announceStack() }),
             ...(autonaming !== undefined && { [AUTONAMING_INPUT]: autonaming }),
             ...(naming && { [NAMING_INPUT]: JSON.stringify(naming) }),
-            ...(usesAccount && canRunProviders() && { [ACCOUNTS_INPUT]: describeAccounts() }),
+            ...(usesAccount &&
+                canRunProviders() && {
+                    [ACCOUNTS_INPUT]: describeAccounts(token === "outscale:ApiAccessRule" ? name : undefined),
+                }),
             ...(canRunProviders() && { [SECRET_INPUTS]: listSecretInputs(args) }),
         };
         const type = isPlugin ? `${PACKAGE}:${token}` : toDynamicType(token);

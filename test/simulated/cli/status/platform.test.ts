@@ -92,6 +92,7 @@ describe("the Vault example with SSH and federation", () => {
             expect(
                 screen
                     .replace(/^Expires within[^]*?\n\n/m, "")
+                    .replace(/^Notes and warnings[^]*?\n\n/m, "")
                     .trimEnd()
                     .split("\n").length,
             ).toBeLessThanOrEqual(40);

@@ -42,6 +42,9 @@ const TESTED_ELSEWHERE = [
     "AccountMfa expiringKeys.expire",
     // It excludes the made authority of the program here: account-mfa/issuer.test.ts.
     "AccountMfa authority.certificates",
+    // They exclude the shorthand `matchLabels` of the program here, and become the same object.
+    "GatewayTls allowedListeners.namespaces.selector.matchLabels",
+    "GatewayTls listeners[0].allowedRoutes.namespaces.selector.matchLabels",
     // They need signed lists: offline-authority/trust.test.ts.
     "OfflineAuthority revocation.lists",
     "VaultMonitoring revocationLists",

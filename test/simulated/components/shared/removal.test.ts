@@ -40,7 +40,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
         },
     },
     FederatedCredentials: { needs: "oidc", shared: { providerRefuses: "Role" } },
-    GatewayTls: { needs: "gatewayClassName", shared: { providerRefuses: "Certificate Gateway" } },
+    GatewayTls: { needs: "gatewayClassName issuer", shared: { providerRefuses: "Certificate Gateway" } },
     HsmCluster: {},
     OfflineAuthority: { needs: "organization country" },
     ProductionVault: { needs: "subnetIds shareHolders" },

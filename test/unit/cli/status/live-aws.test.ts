@@ -17,7 +17,7 @@ const PROXY_PAGE = { body: "<html><body>Sign in.</body></html>" };
 const NOT_FOUND = { status: 404, body: '{"__type":"ResourceNotFoundException"}' };
 const IAM_DENIED = toXmlError(403, "AccessDenied");
 const toJson = (value: object): AwsReply => ({ body: JSON.stringify(value) });
-const toPolicy = (Principal: string) => JSON.stringify({ Statement: [{ Principal }] });
+const toPolicy = (Principal: string) => JSON.stringify({ Statement: [{ Effect: "Allow", Principal }] });
 const toArn = (service: string, resource: string) => `arn:aws:${service}:eu-west-3:123456789012:${resource}`;
 const toUrn = (type: string) => `urn:pulumi:prod::platform::${type}::it`;
 

@@ -264,7 +264,7 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
                 three((key) => ({
                     name: `${key}-port`,
                     hostname: `${key}.example.org`,
-                    tls: { certificateRefs: [{ name: key }] },
+                    tls: { certificateRefs: [{ name: key }], options: labels },
                     allowedRoutes: { matchLabels: labels },
                 })),
             ),
@@ -288,7 +288,11 @@ export function programsWithMaps(tls: TlsFixture): Readonly<Record<string, Bag>>
             groups: three((key) => ({ name: `${key}-group`, policies: [`${key}-rights`] })),
             workloads: three((key) => ({
                 issuer: `https://oidc.example.org/${key}`,
-                roles: three((role) => ({ ...workloadRole, serviceAccount: `${role}-account` })),
+                roles: three((role) => ({
+                    ...workloadRole,
+                    serviceAccount: `${role}-account`,
+                    claims: three((claim) => [claim]),
+                })),
             })),
         },
         VaultBackup: {

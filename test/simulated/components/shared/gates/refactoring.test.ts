@@ -72,11 +72,8 @@ test.each(KINDS)(
                             )
                             .map((input) => `${child}.${input}`);
                     });
-                // A component that awaits a certificate always notes its next step.
-                const standing = (await stack.preview(program())).messages;
-                const news = messages.filter(
-                    (message) => message.startsWith("Who gets in") || standing.length === 0,
-                );
+                // A component that awaits a certificate notes its next step again, under its new name.
+                const news = messages.filter((message) => !message.includes("portcullis sign csr"));
                 expect([...differences, ...news]).toEqual([]);
             }),
             {

@@ -91,14 +91,14 @@ test(
 test(
     "a component that the program adds below it keeps its own terms, whatever its name",
     async () => {
-        const own = () => {
+        const own = (allowLockout?: string) => () => {
             const vault = declare();
-            const args = { address: "https://vault.example.org:8200", allowLockout: "lockout-0123456789ab" };
+            const args = { address: "https://vault.example.org:8200", allowLockout };
             vault.whenRunning(
                 ({ provider }) => new VaultAccess("own-sign-in", args, { parent: vault, provider }),
             );
         };
-        const { warnings } = await (await deploy(own)).preview(own);
+        const { warnings } = await (await deploy(own())).preview(own("lockout-0123456789ab"));
         expect(warnings.join()).toContain("`allowLockout` is set");
     },
     LIMIT,

@@ -55,7 +55,7 @@ function findStep(steps: readonly Step[], name: string) {
 
 /** Creates a rule with an account's keys, and returns the error, if any, and how many rules the account has gained. */
 async function createRule(stack: AccountStack, account: OutscaleAccount, change = {}) {
-    const { resource } = findStep(await stack.listSteps(() => rule("new")), "new");
+    const { resource } = findStep(await stack.listSteps(() => new outscale.AccessKey("new", {})), "new");
     const process = startProvider(stack, connectTo(account));
     const provider = process.getProvider(resource);
     const before = account.rules().length;
