@@ -55,7 +55,7 @@ function findStep(steps: readonly Step[], name: string) {
 
 /** Creates a rule with an account's keys, and returns the error, if any, and how many rules the account has gained. */
 async function createRule(stack: AccountStack, account: OutscaleAccount, change = {}) {
-    const { resource } = findStep(await stack.listSteps(() => new outscale.AccessKey("new", {})), "new");
+    const { resource } = findStep(await stack.listSteps(() => rule("new")), "new");
     const process = startProvider(stack, connectTo(account));
     const provider = process.getProvider(resource);
     const before = account.rules().length;
@@ -137,7 +137,8 @@ describe("a new resource", () => {
                 for (let index = 0; index < count; index++) rule(`rule-${100 + index}`);
             });
             return String(
-                findStep(await stack.listSteps(() => rule("new")), "new").resource.inputs[ACCOUNTS_INPUT],
+                findStep(await stack.listSteps(() => new outscale.AccessKey("new", {})), "new").resource
+                    .inputs[ACCOUNTS_INPUT],
             );
         };
         const [small, large] = [await summarize(6), await summarize(12)];
