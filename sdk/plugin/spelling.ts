@@ -1,7 +1,9 @@
 /** Spells an argument's path as the program's language does: `dnsNames` as `dns_names`. */
 import { findTypeProperties, WHEN_SIGNED, type Schema, type TypeSpec } from "./schema";
 
-const snakeCase = (name: string): string => name.replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&").toLowerCase();
+/** Pulumi adds an underscore to a keyword of Python. */
+const snakeCase = (name: string): string =>
+    name === "from" ? "from_" : name.replace(/(?<=[a-z0-9])[A-Z]+/g, "_$&").toLowerCase();
 const pascalCase = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 
 /** The casing of Pulumi's generated SDKs, by the project's `runtime`. Other languages keep camelCase. */

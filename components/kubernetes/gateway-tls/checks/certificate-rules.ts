@@ -32,7 +32,7 @@ const checkIssuable: PlanRule = (args, { uses, declared }, refuse) => {
         const own = uses.filter(({ secretName }) => secretName === secret);
         if (own.some((use) => isGiven(use, "hostname")) || certificate.dnsNames?.length) continue;
         if (own.length === 0) refuse(`certificates["${secret}"]`, unused);
-        const reason = `The certificate in "${secret}" would have no names. Set a host name, or its ${spellArgument("dnsNames")} in ${nameArgument("certificates")}.`;
+        const reason = `The certificate in "${secret}" would have no names. Set a host name, or its ${spellArgument("dnsNames")} in ${nameArgument("certificates")}. If something else fills that secret, set ${spellArgument("tls.ownCertificate")}.`;
         for (const { index } of own) refuse(`listeners[${index}].hostname`, reason);
     }
 };

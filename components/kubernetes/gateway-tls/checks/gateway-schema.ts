@@ -93,7 +93,7 @@ export const gatewaySchema = schemaFor<GatewayTlsArgs>()
             for (const [index, { tls }] of knownEntries(listeners).filter(([, each]) => isManaged(each)))
                 for (const [place, { namespace: other = namespace }] of knownEntries(tls?.certificateRefs)) {
                     if (other === namespace) continue;
-                    const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager only issues into a Certificate's own namespace. Remove the secret's namespace.`;
+                    const reason = `The secret is in "${other}", but the Gateway is in "${namespace}": cert-manager only issues into a Certificate's own namespace. If something else fills that secret, set ${spellArgument("tls.ownCertificate")}. Otherwise remove its namespace.`;
                     refuse(`listeners[${index}].tls.certificateRefs[${place}].namespace`, reason);
                 }
         }),

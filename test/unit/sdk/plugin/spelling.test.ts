@@ -65,12 +65,15 @@ describe("a path", () => {
 
     it.each(Object.keys(schema.resources))("is rewritten at every place in the arguments of %s", (type) => {
         for (const { path } of schemaPositions(schema, type)) {
-            expect(python(path)).toBe(path.replace(/[A-Z]/g, "_$&").toLowerCase());
+            expect(python(path)).toBe(
+                path
+                    .replace(/[A-Z]/g, "_$&")
+                    .toLowerCase()
+                    .replace(/\.from$/, ".from_"),
+            );
             expect(go(path)).not.toMatch(/(?:^|\.)[a-z]/);
             // Pulumi has rules of its own for acronyms and for Python's keywords, which no other name needs so far.
-            expect(path).not.toMatch(
-                /[A-Z]{2}|\b(?:as|class|except|from|global|import|in|is|lambda|pass|with)\b/,
-            );
+            expect(path).not.toMatch(/[A-Z]{2}|\b(?:as|class|except|global|import|in|is|lambda|pass|with)\b/);
         }
     });
 });

@@ -51,7 +51,7 @@ async function adopt(
 test("a key keeps its statements, except the one that is meant to be replaced", async () => {
     const real = { policy: toPolicy("nodes", "drill") };
     expect(await adopt(KEY, real, { policy: toPolicy("drill", "new") })).toBe("id");
-    expect(await adopt(KEY, real, { policy: toPolicy("new") })).toContain("kms:Decrypt for drill");
+    expect(await adopt(KEY, real, { policy: toPolicy("new") })).toContain("kms:Decrypt on * for drill");
     expect(await adopt(KEY, real, { policy: toPolicy("new") }, undefined, [{ suffix: "it" }])).toBe("id");
 });
 

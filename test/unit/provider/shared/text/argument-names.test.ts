@@ -19,6 +19,7 @@ const EXCEPTIONS = [
     "components/shared/drift/writes.ts",
     "provider/shared/access/record.ts",
     "provider/aws/access/resource-policies.ts",
+    "provider/review/shared-objects.ts",
     // Settings, which have one name in every language.
     "provider/outscale/api/unreachable.ts",
     "provider/outscale/settings/",
