@@ -161,7 +161,7 @@ describe("refused, with what to do", () => {
         [
             "a secret of another namespace",
             reference({ namespace: "shop" }),
-            'listeners[0].tls.certificateRefs[0].namespace: The secret is in "shop", but the Gateway is in "infra": cert-manager only issues into a Certificate\'s own namespace. Remove the secret\'s namespace.',
+            'listeners[0].tls.certificateRefs[0].namespace: The secret is in "shop", but the Gateway is in "infra": cert-manager only issues into a Certificate\'s own namespace. If something else fills that secret, set tls.ownCertificate. Otherwise remove its namespace.',
         ],
         [
             "another kind than a secret",
