@@ -112,7 +112,7 @@ export function listOpenings({ deployed, planned, secretRevision = 0 }: ReviewRe
     );
     const distinct = new Map(opened.map((entry) => [canonicalJson(entry.conditions), entry]));
     return [...distinct.values()].map(({ who, conditions, isSecret = false }, index) => ({
-        kind: "opening",
+        kind: conditions.principal ? "openPrincipal" : "opening",
         from: `the role "${readCondition(conditions.role) ?? ""}"`,
         items: [isSecret ? "[secret]" : who],
         // A short digest of a secret subject could be reversed by trying names, so its position stands for it.

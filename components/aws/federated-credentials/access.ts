@@ -255,7 +255,7 @@ function listRequirements(role: TrustingRole, isSaml: boolean): readonly Require
             : []),
         ...restrictions.map((text): Requirement => ({
             conditions: { [text]: { equals: APPLIES } },
-            how: [[text, text]],
+            how: [[text.replace(/^the statement Deny /, "limited by $&"), text]],
         })),
     ];
     if (!isSaml) return common;

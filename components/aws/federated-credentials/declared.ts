@@ -1,8 +1,9 @@
 /** Reads the provider and the roles that a program declares, as far as their arguments are known. */
 import { hasUnknown } from "../../../provider/engine/inputs";
 import type { CheckFailure, Unknown } from "../../../provider/engine/resource";
-import { parseClauses } from "../../../provider/shared/access/statements/conditions";
+import { parseClauses, type Clause } from "../../../provider/shared/access/statements/conditions";
 import { listClauses } from "../../../provider/shared/iam/clauses";
+import { isRange } from "../../../provider/shared/ranges";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { TrustedProvider, TrustingRole } from "./access";
@@ -87,12 +88,12 @@ export function readDeclared(
 function readKnownTrust(trust: unknown): Pick<TrustConditions, "trust" | "sessionNames"> {
     if (!isObject(trust)) return {};
     const { conditions = {}, statements } = trust;
-    // The cast is safe: the check of the arguments has seen objects, and `checkFurtherTrust` sees their form.
+    // The casts are safe: `checkFurtherTrust` refuses anything but objects in IAM's form.
     const known = (Array.isArray(statements) ? statements : []).filter(
         (each) => !hasUnknown(each),
     ) as object[];
-    return isObject(conditions) && !hasUnknown(conditions)
-        ? { trust: { statements: known, conditions } }
+    return !hasUnknown(conditions)
+        ? { trust: { statements: known, conditions: conditions as object } }
         : { trust: { statements: known }, sessionNames: [] };
 }
 
@@ -104,15 +105,26 @@ export function listDeclaredWays(role: DeclaredRole, provider: TrustedProvider):
     return readRole(role.name, { assumeRolePolicy, path: role.path }, provider);
 }
 
+/** Only AWS knows the value of a policy variable. */
+function findRangeProblem(conditions: readonly Clause[]): string | false {
+    return (
+        conditions
+            .filter(({ operator }) => operator.includes("IpAddress"))
+            .some(({ values }) => values.some((value) => !isRange(value) && !/\$\{.+\}/.test(value))) &&
+        'A value under IpAddress or NotIpAddress is neither an IP address nor a CIDR range. Use the form "192.0.2.7", "192.0.2.0/24" or "2001:db8::/32", and a list for several.'
+    );
+}
+
 /** Refuses what IAM would refuse in the middle of an update, or what would have no effect. It prints no value. */
 export function checkFurtherTrust({ roles, provider }: Declared): readonly CheckFailure[] {
     return roles.flatMap(({ trust, ...role }) => {
         if (trust === undefined) return [];
         const { statements = [], conditions } = trust;
-        const isSound = (Statement: object): boolean =>
+        const isSound = (Statement: unknown): boolean =>
+            isObject(Statement) &&
             ("Action" in Statement || "NotAction" in Statement) &&
             listClauses({ Statement }).some(
-                ({ effect, principal }) => principal !== "" && effect === Reflect.get(Statement, "Effect"),
+                ({ effect, principal }) => principal !== "" && effect === Statement.Effect,
             );
         const [own] = draftTrustPolicy(provider, role).Statement;
         const tests = [own?.Condition, conditions]
@@ -120,16 +132,18 @@ export function checkFurtherTrust({ roles, provider }: Declared): readonly Check
             .map(({ operator, key }) => `${operator} ${key}`.toLowerCase());
         const problems = {
             statements: !statements.every(isSound)
-                ? `Each needs IAM's form, with its capitals: { Effect: "Allow", Principal: { AWS: "…" }, Action: "sts:AssumeRole" }.`
-                : role.isKnown &&
-                  !own &&
-                  statements.length === 0 &&
-                  `The role would trust nobody. Add a statement, or ${nameArgument("subjects")}.`,
+                ? `Each needs IAM's form, as an object and with its capitals: { Effect: "Allow", Principal: { AWS: "…" }, Action: "sts:AssumeRole" }.`
+                : role.isKnown && !own && statements.length === 0
+                  ? `The role would trust nobody. Add a statement, or ${nameArgument("subjects")}.`
+                  : findRangeProblem(
+                        listClauses({ Statement: statements }).flatMap((each) => each.conditions),
+                    ),
             conditions:
                 parseClauses(conditions) === undefined
-                    ? `Use the form of IAM's Condition: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } }.`
-                    : new Set(tests).size < tests.length &&
-                      `It repeats an operator and key that another argument sets, such as ${nameArgument("subjects")}, and IAM takes only one. Put the values into that argument.`,
+                    ? `Use the form of IAM's Condition, as an object: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } }.`
+                    : new Set(tests).size < tests.length
+                      ? `It repeats an operator and key that another argument sets, such as ${nameArgument("subjects")}, and IAM takes only one. Put the values into that argument.`
+                      : findRangeProblem(parseClauses(conditions) ?? []),
         };
         return Object.entries(problems).flatMap(([key, reason]) =>
             reason ? { property: `roles["${role.label}"].trust.${key}`, reason } : [],

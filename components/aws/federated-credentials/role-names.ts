@@ -21,15 +21,20 @@ export function spellOutProtected({
         : pulumi.output(protect).apply((items) => items.map(spellOut));
 }
 
-/** Refuses to rename deployed roles by a prefix that was meant for the program's other stacks. */
+/**
+ * Refuses to rename deployed roles by a prefix that was meant for the program's other stacks. A role whose new name is
+ * deployed too has been moved on purpose, so its old name goes like any former name.
+ */
 export function checkNewPrefix(
     children: readonly DeployedChild[],
     args: FederationSettings,
 ): readonly CheckFailure[] {
     const names = listRoles(args).map(({ name }) => name);
-    return filterRoles(children)
-        .filter(({ suffix }) => Object.hasOwn(args.roles, suffix) && !names.includes(suffix))
-        .map(({ suffix }) => ({
+    const deployed = filterRoles(children).map(({ suffix }) => suffix);
+    return deployed
+        .filter((suffix) => Object.hasOwn(args.roles, suffix) && !names.includes(suffix))
+        .filter((suffix) => !deployed.includes(`${args.roleNamePrefix ?? ""}${suffix}`))
+        .map((suffix) => ({
             property: "roleNamePrefix",
             reason: `It would replace the deployed role "${suffix}", whose ARN its callers send. Give this stack no prefix, or keep that name in the role's ${nameArgument("formerNames")} until they send the new one.`,
         }));

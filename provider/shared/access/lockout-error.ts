@@ -13,7 +13,7 @@ import { formatField, formatManualLine, LINE_WIDTH } from "./table";
 import { formatItems, formatNames, toRow } from "./text";
 import { formatDiff } from "./result";
 import { listRows } from "./rows";
-import { createCoverageCheck } from "./coverage";
+import { conditionsOverlap, createCoverageCheck } from "./coverage";
 import { nameArgument } from "../text/naming";
 
 export interface Lockout {
@@ -118,11 +118,32 @@ function formatUnmatched(items: readonly string[], entries: readonly Entry[]): r
 }
 
 /** A caller whose way in is lost, although they can still sign in, has lost all rights. */
-function chooseFix({ change: { gate, lost, after }, deployers, isTotal, fix }: Lockout): string {
+function chooseFix({ change, deployers, isTotal, fix }: Lockout): string {
+    const { gate, lost, after } = change;
     const coverage = createCoverageCheck(after);
     return lost.length > 0 && lost.every(({ conditions }) => coverage(conditions) === "all")
         ? RIGHTS_FIX
-        : ((isTotal ? undefined : (deployers[0]?.fix ?? fix)) ?? gate.fix);
+        : (findSourceIpFix(change) ?? (isTotal ? undefined : (deployers[0]?.fix ?? fix)) ?? gate.fix);
+}
+
+/** Returns the advice if callers of AWS roles, whose entries have a path, lose nothing but addresses. */
+function findSourceIpFix({ before, after }: GateChange): string | undefined {
+    const coverage = createCoverageCheck(after);
+    const reduced = before.filter(({ conditions }) => coverage(conditions) !== "all");
+    const fromAnywhere = createCoverageCheck(
+        after.map(({ conditions: { address: _address, ...conditions }, ...entry }) => ({
+            ...entry,
+            conditions,
+        })),
+    );
+    const isAboutAddress = ({ conditions }: Entry): boolean =>
+        "rolePath" in conditions && fromAnywhere(conditions) === "all";
+    if (reduced.length === 0 || !reduced.every(isAboutAddress)) return undefined;
+    return reduced.every((entry) =>
+        after.some(({ conditions }) => conditionsOverlap(conditions, entry.conditions)),
+    )
+        ? `list the caller's address in ${nameArgument("protect")} too, and keep it within the ranges of aws:SourceIp`
+        : `list both ranges in aws:SourceIp, and deploy. Once the callers come from the new one, remove the old range, and its addresses from ${nameArgument("protect")}`;
 }
 
 /** Formats one line for each way in, with everyone who has it. */

@@ -15,9 +15,9 @@ import { listValues, type Entry } from "./gate";
 
 export interface Removal {
     /**
-     * "swap" removes all that clients rely on, "opening" what keeps strangers out, and "protection" a block of the
-     * program that protects. "subject" adds one that admits nobody. "halfway" removes a right only until the
-     * update has ended, and "deployer" the right to undo the update. Default: "adoption".
+     * "swap" removes all that clients rely on, "opening" and "openPrincipal" what keeps strangers out, and
+     * "protection" a block of the program that protects. "subject" adds one that admits nobody. "halfway" removes a
+     * right only until the update has ended, and "deployer" the right to undo the update. Default: "adoption".
      */
     readonly kind?: keyof typeof PROBLEMS;
     /** The object, such as `the role "deploy"`. */
@@ -39,6 +39,7 @@ const PROBLEMS = {
     swap: "This change would lock out whoever relies on today's values, because none of them stays",
     opening:
         "This change would let strangers in: anyone can get a token from the issuer, and these subjects leave the owner open",
+    openPrincipal: "This change would let strangers in: nothing limits these principals to your own callers",
     halfway:
         "This change could lock out a role halfway, and for good if the update fails there, because Pulumi writes its policies one by one",
     deployer:
@@ -74,7 +75,9 @@ export function formatConfirmedRemovals(removals: readonly Removal[]): readonly 
 
 /** Names every item, however many there are: the confirmation covers them all. */
 function formatRemovals(removals: readonly Removal[], wanted: string): readonly string[] {
-    const [word, sign] = ["opening", "subject"].includes(wanted) ? ["To", "+"] : ["From", "-"];
+    const [word, sign] = ["opening", "openPrincipal", "subject"].includes(wanted)
+        ? ["To", "+"]
+        : ["From", "-"];
     const formatItem = (item: string): string[] =>
         wrapText(item, LINE_WIDTH - 6).map((line, index) => `  ${index === 0 ? sign : " "} ${line}`);
     return removals

@@ -201,6 +201,76 @@ test("`protect` takes a principal, and the address of a subject", async () => {
     ]);
 });
 
+test.each(["api", "x"])(
+    "a first range passes with the address in `protect`, deployed as %s",
+    async (deployer) => {
+        const state = await deploy({});
+        const narrow = (...protect: string[]) => up(state, from("192.0.2.0/24"), { protect }, deployer);
+        expect((await narrow(API)).printed).toContain("To fix it: list the caller's address in `protect`");
+        expect((await narrow(API, "198.51.100.7")).printed).toContain("keep it within the ranges");
+        expect((await narrow(API, "192.0.2.7")).refusal).toBeUndefined();
+    },
+);
+
+test.each([[[]], [[API]], [[API, "192.0.2.7"]]])(
+    "a range moves by way of both, protecting %j",
+    async (protect) => {
+        const state = await deploy(from("192.0.2.0/24"), { protect });
+        const { printed } = await up(state, from("198.51.100.0/24"), { protect });
+        expect(printed).toContain("To fix it: list both ranges in aws:SourceIp");
+        const both = await up(state, from("192.0.2.0/24", "198.51.100.0/24"), { protect });
+        const moved = await up(both.state, from("198.51.100.0/24"), { protect: protect.slice(0, 1) });
+        expect([both.refusal, moved.refusal]).toEqual([undefined, undefined]);
+    },
+);
+
+test.each<[string, (range: string) => FederatedRoleArgs]>([
+    ["conditions", from],
+    [
+        "statements",
+        (range) => trusting(assume({ AWS: ADA }, { NotIpAddressIfExists: { "aws:SourceIp": range } })),
+    ],
+])("`trust.%s` takes only addresses, ranges and variables as such", async (key, toRole) => {
+    for (const range of ["192.0.2.0/33", "office", "192.0.2.7,192.0.2.8"])
+        expect((await up(NONE, toRole(range))).printed).toContain(`trust.${key}: A value under IpAddress`);
+    for (const range of ["192.0.2.7", "192.0.2.0/24", "2001:db8::/32", "${aws:PrincipalTag/range}"])
+        await deploy(toRole(range));
+});
+
+test.each<[string, object, (value: object) => FederatedRoleArgs]>([
+    ["statements", assume({ AWS: ADA }), trusting],
+    [
+        "conditions",
+        { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } },
+        (conditions) => ({ trust: { conditions } }),
+    ],
+])("`trust.%s` refuses JSON text, and takes the object", async (key, value, toRole) => {
+    const text = JSON.stringify(value);
+    for (const given of [text, pulumi.output(text)])
+        // The cast stands for a program in JavaScript.
+        expect((await up(NONE, toRole(given as object))).printed).toMatch(
+            new RegExp(`trust.${key}: .*IAM's.*as an object`),
+        );
+    await deploy(toRole(value));
+});
+
+test("an added denial reads as a limit", async () => {
+    const Condition = { NotIpAddress: { "aws:SourceIp": "192.0.2.0/24" } };
+    const denial = trusting({ Effect: "Deny", Principal: "*", Action: "sts:*", Condition });
+    const { printed, state } = await up(await deploy({}), denial);
+    expect(printed).toContain("as role api, limited by the statement Deny sts:*");
+    expect((await up(state, denial)).printed).toBe("");
+});
+
+test("the refusal of any principal names no issuer, and its remedies pass", async () => {
+    const { printed } = await up(NONE, trusting(assume("*")));
+    expect(printed).toMatch(/nothing limits these principals.* \+ \* .*aws:PrincipalOrgID/);
+    expect(printed).not.toContain("issuer");
+    await deploy(
+        trusting(assume({ AWS: ADA }), assume("*", { StringEquals: { "aws:PrincipalOrgID": "o-1" } })),
+    );
+});
+
 test("a denial of everybody is a lock-out, and one of another provider is not", async () => {
     const deny = async (Principal: unknown) =>
         (await up(await deploy({}), trusting({ Effect: "Deny", Principal, Action: "sts:*" }))).printed;

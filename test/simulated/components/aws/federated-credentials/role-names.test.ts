@@ -3,6 +3,7 @@ import { expect, test } from "@jest/globals";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import * as pulumi from "@pulumi/pulumi";
 import { FederatedCredentials, type FederatedCredentialsArgs } from "../../../../../sdk/aws";
+import { recordComponentLogs } from "../../../../support/shared/components/logs";
 import { deployWatched, useSilentConsole, type WatchedStack } from "../watched-stack";
 
 useSilentConsole();
@@ -60,6 +61,10 @@ test("deployed roles keep their names: without a prefix, or beside the new ones"
     expect(await deployed.update(declare({ roleNamePrefix: "" }))).toEqual([]);
     await deployed.update(declare(STAGING, { formerNames: ["deploy"] }));
     expect(listNames(deployed)).toEqual(["deploy", "plan", "staging-deploy", "staging-plan"]);
+    const messages = recordComponentLogs();
+    await deployed.update(declare(STAGING));
+    expect(messages.join("\n")).toMatch(/- ada: +as role deploy/);
+    expect(listNames(deployed)).toEqual(["staging-deploy", "staging-plan"]);
 });
 
 test("a name may have 64 characters with its prefix", async () => {
