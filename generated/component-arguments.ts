@@ -1558,6 +1558,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                             each: { kind: "text", plain: true },
                                         },
                                         serviceAccount: { plain: true, kind: "text" },
+                                        serviceAccounts: {
+                                            plain: true,
+                                            kind: "list",
+                                            each: { kind: "text", plain: true },
+                                        },
                                         subjects: { kind: "list", each: { kind: "text" } },
                                         claims: {
                                             plain: true,
@@ -1962,6 +1967,11 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
                                     each: { kind: "text", plain: true },
                                 },
                                 serviceAccount: { plain: true, kind: "text" },
+                                serviceAccounts: {
+                                    plain: true,
+                                    kind: "list",
+                                    each: { kind: "text", plain: true },
+                                },
                                 subjects: { kind: "list", each: { kind: "text" } },
                                 claims: {
                                     plain: true,

@@ -16,7 +16,7 @@ const LIMITS = [
     "AccountMfa.rules rules.*.cns onlyClients trustedSession userName subjects sessionNames sourceIdentities workerTag",
     "AccountMfa.clients expiringKeys secureMode",
     "mfa mfa.claim groupsClaim groups.*.name roles.*.audience roles.*.claims roles.*.namespace roles.*.serviceAccount excludedClaims",
-    "workloads.certManager workloads.certManager.namespace certManager.serviceAccount",
+    "roles.*.serviceAccounts workloads.certManager workloads.certManager.namespace certManager.serviceAccount",
     "roles.*.trust trust.statements trust.conditions",
     // Rights. A policy may deny.
     "permissionsBoundary managedPolicies inlinePolicies guard guard.targets",

@@ -32,6 +32,7 @@ import {
     type PeopleSettings,
     listScopes,
     normalizePolicies,
+    sortEntries,
     toServiceAccount,
 } from "./settings";
 
@@ -174,7 +175,7 @@ function listRoleEntries(cluster: Cluster, settings: Workload, namespace: string
     const { role, subjects, claims = {}, audience, policies, boundCidrs } = settings;
     if (issuer === UNKNOWN || audience === UNKNOWN || hasUnknown(claims)) return [];
     const login = { namespace, authMount: mount, role, issuer, audience };
-    const bound = Object.entries(claims).map(([claim, patterns]) => {
+    const bound = sortEntries(claims).map(([claim, patterns]) => {
         const attribute = OWN_ATTRIBUTES.test(claim) ? `claim ${claim}` : claim;
         return [attribute, toAnyOf(listKnown(patterns).map((each) => toCondition(attribute, each)))] as const;
     });

@@ -73,8 +73,10 @@ export interface VaultWorkloadRoleArgs {
     namespace?: string;
     /** Several namespaces or patterns, in place of `namespace`. Default: none. */
     namespaces?: string[];
-    /** The service account's name, or a pattern: "*" is any account of the namespace. Default: `subjects` decides. */
+    /** The service account's name, or a pattern: "*" is any account of the namespace. Default: `serviceAccounts`. */
     serviceAccount?: string;
+    /** Several names or patterns, in place of `serviceAccount`. Each counts in every namespace of the role. Default: none. */
+    serviceAccounts?: string[];
     /**
      * Patterns for the token's subject, in place of a namespace and an account:
      * `["repo:example/shop:ref:refs/heads/main"]`. Default: none.
@@ -82,7 +84,7 @@ export interface VaultWorkloadRoleArgs {
     subjects?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Further claims that the token must have, by name or JSON pointer, each with patterns of which one must match:
-     * `{ ref_protected: ["true"] }`. Default: none.
+     * `{ ref_protected: ["true"] }`. A pointer has a slash where the token nests: "/kubernetes.io/pod/name". Default: none.
      */
     claims?: Record<string, pulumi.Input<pulumi.Input<string>[]>>;
     /**

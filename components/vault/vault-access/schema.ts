@@ -67,10 +67,8 @@ const patternsField = z
     )
     .min(1, "No token would match. Give at least one value.");
 const claimField = wordField.superRefine((claim, context) => {
-    if (isDottedClaim(claim))
-        context.addIssue(
-            `Vault does not read a dot as a step into a nested claim, so nobody could sign in. Write "/${claim.replaceAll(".", "/")}", or "/${claim}" if the claim's own name has the dot.`,
-        );
+    const mistake = findClaimMistake(claim);
+    if (mistake !== undefined) context.addIssue(mistake);
 });
 const mountField = checkedText((mount) => {
     const parts = mount.split("/");
@@ -159,6 +157,9 @@ const roleSchema = schemaFor<VaultWorkloadRoleArgs>()
             .array(allowPattern(namespaceField))
             .min(1, "Nobody could sign in. Give at least one namespace."),
         serviceAccount: allowPattern(objectNameField),
+        serviceAccounts: z
+            .array(allowPattern(objectNameField))
+            .min(1, "Nobody could sign in. Give at least one service account."),
         subjects: patternsField,
         claims: mapOf(
             claimField.refine(
@@ -180,15 +181,23 @@ const roleSchema = schemaFor<VaultWorkloadRoleArgs>()
             const given = (["namespace", "namespaces", "subjects"] as const).filter((key) =>
                 isGiven(role, key),
             );
-            if (given.length !== 1)
+            const accounts = (["serviceAccount", "serviceAccounts"] as const).filter((key) =>
+                isGiven(role, key),
+            );
+            if (given.length + accounts.length === 0 && isGiven(role, "claims"))
+                refuse(
+                    "subjects",
+                    `It is missing. If only the claims decide, as for a pipeline, give ${quoteArgument("subjects", '["*"]')}. For a service account, give ${quoteArgument("namespace")} and ${quoteArgument("serviceAccount")}.`,
+                );
+            else if (given.length !== 1)
                 refuse(
                     given[1] ?? "namespace",
                     `Give exactly one of ${quoteArgument("namespace")}, ${quoteArgument("namespaces")} and, for a pipeline, ${quoteArgument("subjects")}.`,
                 );
-            else if (isGiven(role, "subjects") === isGiven(role, "serviceAccount"))
+            else if (accounts.length !== (isGiven(role, "subjects") ? 0 : 1))
                 refuse(
-                    "serviceAccount",
-                    `With a namespace, give the account's name, or "*" for any. With ${quoteArgument("subjects")}, leave it out.`,
+                    accounts.at(-1) ?? "serviceAccount",
+                    `With a namespace, give either ${quoteArgument("serviceAccount")}, which is "*" for any, or ${quoteArgument("serviceAccounts")}. With ${quoteArgument("subjects")}, give neither.`,
                 );
         }),
         refuseIf(
@@ -288,6 +297,23 @@ export function deriveMount(label: string): string {
 /** A name with a slash or a colon is a pointer, a URL or a URN, whose dots are its own. */
 export function isDottedClaim(claim: string): boolean {
     return /^[^/:]+\.[^/:]+$/.test(claim);
+}
+
+/** Kubernetes nests its claims under the key "kubernetes.io". Only the flat claims of its legacy tokens begin alike. */
+function findClaimMistake(claim: string): string | undefined {
+    const [, path] = /^\/?kubernetes[./]io[./](.+)$/.exec(claim) ?? [];
+    const isLegacy = /^kubernetes\.io\/serviceaccount\/(namespace|(secret|service-account)\.\w+)$/.test(
+        claim,
+    );
+    if (path !== undefined && !isLegacy) {
+        const pointer = `/kubernetes.io/${path.replaceAll(".", "/")}`;
+        return claim === pointer
+            ? undefined
+            : `Kubernetes nests this claim under the key "kubernetes.io", so nobody could sign in. Write "${pointer}".`;
+    }
+    return isDottedClaim(claim)
+        ? `Vault does not read a dot as a step into a nested claim, so nobody could sign in. Write "/${claim.replaceAll(".", "/")}", with a slash only where the token nests: a dot in a key's own name stays, as in "/${claim}".`
+        : undefined;
 }
 
 function isIssuerUrl(text: string): boolean {

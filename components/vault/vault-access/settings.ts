@@ -59,7 +59,7 @@ export function resolveAccessSettings({ address, oidc, groups, workloads }: Args
 }
 
 /** Sorts by key, so that reordering a map in the program changes nothing. */
-function sortEntries<Value>(map: Readonly<Record<string, Value>>): [string, Value][] {
+export function sortEntries<Value>(map: Readonly<Record<string, Value>>): [string, Value][] {
     return sortBy(Object.entries(map), ([key]) => [key]);
 }
 
@@ -76,7 +76,11 @@ export function listScopes(scopes: readonly string[]): string[] {
 
 function listSubjects(role: Args["workloads"][string]["roles"][string]): RoleSettings["subjects"] {
     const { subjects, namespace = "", namespaces = [namespace], serviceAccount = "" } = role;
-    return subjects ?? namespaces.map((each) => `system:serviceaccount:${each}:${serviceAccount}`);
+    const { serviceAccounts = [serviceAccount] } = role;
+    return (
+        subjects ??
+        namespaces.flatMap((each) => serviceAccounts.map((name) => `system:serviceaccount:${each}:${name}`))
+    );
 }
 
 /** Returns "namespace/name" if the subject is that of a service account. */

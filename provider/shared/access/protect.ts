@@ -36,7 +36,8 @@ export type Protection =
  * An item of `protect` is an entry's name, a group's name, or a value such as an address. If it is several of these
  * today, such as a role and a subject that are both called "admin", each of them must keep access.
  */
-export function checkProtection(item: string, gate: GateEntries): Protection {
+export function checkProtection(listed: string, whole: GateEntries): Protection {
+    const [item, gate] = selectCluster(listed, whole);
     const isCaller = ({ who, isNamedAfterGroup = false }: Entry): boolean =>
         who === item && !isNamedAfterGroup;
     const isMember = ({ groups = [] }: Entry): boolean => groups.includes(item);
@@ -54,6 +55,16 @@ export function checkProtection(item: string, gate: GateEntries): Protection {
         results.push(checkValue(item, gate));
     if (results.every((result) => result === "kept")) return "kept";
     return results.every((result) => result === "removed") ? "removed" : "replaced";
+}
+
+/** At Vault, "label:namespace/name" is that account among the entries of one cluster. Other items concern all entries. */
+function selectCluster(item: string, gate: GateEntries): readonly [item: string, gate: GateEntries] {
+    const [, label, account] = /^([^:]+):([^:/]+\/[^:/]+)$/.exec(item) ?? [];
+    if (label === undefined || account === undefined) return [item, gate];
+    const isInCluster = ({ who, groups = [], conditions }: Entry): boolean =>
+        "serviceAccount" in conditions && groups.includes(`${label}:${who}`);
+    const [before, after] = [gate.before.filter(isInCluster), gate.after.filter(isInCluster)];
+    return before.length + after.length === 0 ? [item, gate] : [account, { ...gate, before, after }];
 }
 
 /** Checks a name that only the planned entries have. It must not hide the loss of a value that gets in today. */
@@ -141,7 +152,7 @@ function admitsValue({ conditions }: Entry, attribute: string, condition: Altern
  * if the item does not get in today.
  */
 export function keepsWholeWay(item: string, gate: GateEntries): boolean | undefined {
-    const entries = selectEntries(item, gate);
+    const entries = selectEntries(...selectCluster(item, gate));
     if (entries.length === 0) return undefined;
     const coverage = createCoverageCheck(gate.after);
     const toWay = (entry: Entry): Entry => ({

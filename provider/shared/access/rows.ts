@@ -51,10 +51,20 @@ export function listRows(change: GateChange, unsettled: readonly Entry[] = []): 
     ): Row[] => {
         const findCounterpart = createCounterpartSearch(entries.length === 0 ? [] : others);
         const [own, opposite] = sign === "-" ? [callersBefore, callersAfter] : [callersAfter, callersBefore];
+        // No other row says what a new caller gets, even if everybody has that policy.
+        const listOmitted = (entry: Entry): readonly string[] =>
+            sign === "+" && !opposite.has(identifyCaller(entry))
+                ? common.filter((text) => text !== findPolicyPhrase(entry))
+                : common;
         const described = entries.map((entry) => ({
             entry,
             details: [
-                ...describeEntry(entry, findCounterpart(entry), common, listWholeLists(entry, own, opposite)),
+                ...describeEntry(
+                    entry,
+                    findCounterpart(entry),
+                    listOmitted(entry),
+                    listWholeLists(entry, own, opposite),
+                ),
                 ...(listNotes?.(entry) ?? []),
             ],
         }));
@@ -91,13 +101,15 @@ interface DescribedEntry {
     readonly details: readonly string[];
 }
 
+function findPolicyPhrase({ how }: Entry): string | undefined {
+    return how.find(([, ...about]) => about.includes("policy"))?.[0];
+}
+
 /** Vault's gates have an entry for each policy of a caller. Those that would print the same otherwise are one row. */
 function mergePolicies(described: readonly DescribedEntry[]): readonly DescribedEntry[] {
-    const findPhrase = ({ how }: Entry): string | undefined =>
-        how.find(([, ...about]) => about.includes("policy"))?.[0];
     const groups = groupBy(described, (each) => {
         const { entry, details } = each;
-        const position = isHidden(entry) ? -1 : details.indexOf(findPhrase(entry) ?? "");
+        const position = isHidden(entry) ? -1 : details.indexOf(findPolicyPhrase(entry) ?? "");
         return position < 0 ? each : JSON.stringify([identifyCaller(entry), details.with(position, "")]);
     });
     return [...groups.values()].flatMap((same) => {
@@ -105,7 +117,7 @@ function mergePolicies(described: readonly DescribedEntry[]): readonly Described
         if (policies.length < 2) return same;
         const [{ entry, details }] = same;
         const merged = `with the policies ${joinNames(policies)}`;
-        return { entry, details: details.map((text) => (text === findPhrase(entry) ? merged : text)) };
+        return { entry, details: details.map((text) => (text === findPolicyPhrase(entry) ? merged : text)) };
     });
 }
 

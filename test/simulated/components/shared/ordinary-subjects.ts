@@ -276,7 +276,7 @@ export async function createSubjects(): Promise<Readonly<Record<string, Subject>
         ProductionVault: { options: { outputs: () => ({ previous: [] }) } },
         TrustBundle: { others: [{ roots: otherTls.authorities }] },
         VaultAccess: {
-            programs: [{ namespaces: ["shop"], serviceAccount: "*" }, { subjects: ["runner"] }].map(
+            programs: [{ namespaces: ["shop"], serviceAccounts: ["*"] }, { subjects: ["runner"] }].map(
                 (who) => ({
                     address: "https://vault.example.org:8200",
                     workloads: {

@@ -75,7 +75,7 @@ const EFFECTS: Readonly<Record<Kind, Effects>> = {
         swaps: "oidc.{caBundle,clientSecret} workloads.*.caBundle",
         unchecked: `address`,
         entries: `oidc.{issuer,clientId,groupsClaim,mount,scopes} oidc.mfa.{claim,values} groups.*.{name,administrators,policies}
-            workloads.*.{issuer,publicKeys,mount} workloads.*.roles.*.{namespace,namespaces,serviceAccount,subjects,claims,audience,policies,boundCidrs}`,
+            workloads.*.{issuer,publicKeys,mount} workloads.*.roles.*.{namespace,namespaces,serviceAccount,serviceAccounts,subjects,claims,audience,policies,boundCidrs}`,
         guarded: "adopt",
         inert: `${CHECK} oidc.tokenTtl workloads.*.roles.*.{tokenTtl,tokenMaxTtl} deletionProtection`,
     },

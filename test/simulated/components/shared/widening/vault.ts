@@ -215,6 +215,11 @@ const VaultAccess: Sweep = {
             withWorkloads({ namespace: undefined, namespaces: ["shop", "team-*"] }),
             "team-*",
         ],
+        "workloads.*.roles.*.serviceAccounts": [
+            {},
+            withWorkloads({ serviceAccount: undefined, serviceAccounts: ["api", "worker"] }),
+            "worker",
+        ],
         "workloads.*.roles.*.subjects": [
             {},
             withWorkloads({

@@ -55,6 +55,48 @@ test.each(["https://example.org/groups", "urn:oid:1.3.6", "/realm_access/roles",
     },
 );
 
+const lone = (role: Role) => program({ workloads: { prod: cluster(PROD, role) } });
+
+test.each([
+    ["kubernetes.io.namespace", 'Write "/kubernetes.io/namespace".'],
+    ["kubernetes.io/namespace", 'Write "/kubernetes.io/namespace".'],
+    ["/kubernetes/io/namespace", 'Write "/kubernetes.io/namespace".'],
+    ["kubernetes.io.pod.name", 'Write "/kubernetes.io/pod/name".'],
+    ["org.team", 'Write "/org/team", with a slash only where the token nests'],
+])("refuses the claim %s", async (claim, advice) => {
+    expect(await readRefusal(preview(lone({ ...SHOP, claims: { [claim]: ["shop"] } })))).toContain(advice);
+});
+
+test.each(["/kubernetes.io/pod/name", "kubernetes.io/serviceaccount/secret.name"])(
+    "takes Kubernetes's claim %s",
+    async (claim) => {
+        await preview(lone({ ...SHOP, claims: { [claim]: ["api"] } }));
+    },
+);
+
+test("admits several named accounts", async () => {
+    const stack = await deploy(lone({ namespaces: ["shop", "store"], serviceAccounts: ["api", "web"] }));
+    const accounts = ["shop/api", "shop/web", "store/web", "shop/job"];
+    expect(accounts.filter((serviceAccount) => !stack.admits("access", { serviceAccount }))).toEqual([
+        "shop/job",
+    ]);
+});
+
+test.each<[Role, string]>([
+    [{ ...SHOP, serviceAccounts: ["web"] }, "give either"],
+    [{ subjects: [MAIN], serviceAccounts: ["web"] }, "give neither"],
+    [{ namespace: "shop", serviceAccounts: [] }, "at least one service account"],
+    [{ claims: { repository_owner: ["example"] } }, 'subjects: ["*"]'],
+])("refuses the role %j", async (role, advice) => {
+    expect(await readRefusal(preview(lone(role)))).toContain(advice);
+});
+
+test("names the policy of a new caller, although everybody has it", async () => {
+    const stack = await deploy(lone(SHOP));
+    const { messages } = await stack.preview(lone({ namespace: "*", serviceAccount: "*" }));
+    expect(messages.join()).toContain("+ */*: of prod, with the policy read");
+});
+
 describe("the same account in two clusters", () => {
     const both = (protect: string, prod: Role, other: Role = SHOP, more = {}) =>
         program({
@@ -73,6 +115,7 @@ describe("the same account in two clusters", () => {
         ["shop/api", ANY, ANY],
         ["shop", SHOP, SHOP],
         ["prod:shop/api", SHOP, SHOP],
+        ["prod:shop/api", ANY, ANY],
     ])("does not stand in for %s of production (%#)", async (item, prod, other) => {
         const stack = await deploy(both(item, prod, other));
         const refusal = await readRefusal(stack.preview(both(item, MOVED, other)));
@@ -95,6 +138,15 @@ describe("the same account in two clusters", () => {
     ])("stays protected as roles widen and narrow (%#)", async (before, after) => {
         const stack = await deploy(both("shop/api", before, before));
         await stack.update(both("shop/api", after, after));
+    });
+
+    test("stays protected in one cluster as its role widens, until it is narrowed away", async () => {
+        const stack = await deploy(both("prod:shop/api", SHOP));
+        await stack.update(both("prod:shop/api", ANY));
+        await stack.preview(both("prod:shop/api", SHOP));
+        const narrowed = both("prod:shop/api", { ...SHOP, serviceAccount: "web" });
+        expect(await readRefusal(stack.preview(narrowed))).toContain("would lock out prod:shop/api");
+        expect(await readRefusal(deploy(narrowed))).toContain("prod:shop/api");
     });
 
     test("may leave one of two auth methods of one cluster", async () => {
