@@ -18,11 +18,19 @@ export function hasWayOut({ routes }: RouteTable): boolean {
     return coversInternet(listRanges(routes, EXITS));
 }
 
-/** Returns whether the VPC is known to have no endpoint for the service, and the ranges or a subnet no way to the internet. */
-export function lacksPath(egress: readonly AddressRange[], service: string, network: Network): boolean {
+/**
+ * Returns whether the VPC has no endpoint for the service, and the ranges or a subnet no way to the internet.
+ * @param isStrict whether what was not read counts as missing
+ */
+export function lacksPath(
+    egress: readonly AddressRange[],
+    service: string,
+    network: Network,
+    isStrict = false,
+): boolean {
     const endpoints = network.endpoints?.[service];
-    if (endpoints === undefined || endpoints.interface?.hasPrivateDns === true) return false;
-    return !hasPublicAddress(egress) || network.tables?.every(hasWayOut) === false;
+    if (endpoints === undefined ? !isStrict : endpoints.interface?.hasPrivateDns === true) return false;
+    return !hasPublicAddress(egress) || !(network.tables?.every(hasWayOut) ?? !isStrict);
 }
 
 /**

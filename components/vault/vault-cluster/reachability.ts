@@ -102,12 +102,10 @@ export async function checkReachability(
         const deployed = readDeployedWayOut(children);
         const isUnfinished = deployed === undefined && (await isNetworkDeclared(parent, args));
         const unchanged = deployed && coversAllRanges(egress, deployed.egress) ? deployed.destinations : [];
+        const startsLog = destinations.includes(LOG_SERVICE) && !unchanged.includes(LOG_SERVICE);
+        const lacksLog = startsLog && lacksPath(egress, "logs", network);
         // A network that the program is still creating has no path to the other services either.
-        const losesLog =
-            destinations.includes(LOG_SERVICE) &&
-            !unchanged.includes(LOG_SERVICE) &&
-            lacksPath(egress, "logs", network) &&
-            !(isUnfinished && lacksPath(egress, "kms", network));
+        const losesLog = lacksLog && !(isUnfinished && lacksPath(egress, "kms", network));
         const others = destinations.filter((destination) => !losesLog || destination !== LOG_SERVICE);
         const { failures, doubts } = reviewEgress(
             { egress, destinations: others },
@@ -120,7 +118,14 @@ export async function checkReachability(
             ...listRouteWarnings(network, others, "nodes"),
             ...listSourceWarnings(network, sources),
         ];
-        for (const text of reader.listWarnings()) warn(text, parent);
+        const unread = reader.listWarnings();
+        const mayLoseLog = startsLog && !lacksLog && lacksPath(egress, "logs", network, unread.length > 0);
+        if (mayLoseLog && !pulumi.runtime.isDryRun())
+            failures.push({
+                property: "audit",
+                reason: `If nodes cannot reach CloudWatch Logs, their audit log is lost. ${unread.join(" ")} Correct that and run again. If you know that nodes can connect, ${formatAcceptance([LOG_SERVICE])}`,
+            });
+        else for (const text of unread) warn(text, parent);
         for (const text of warnings) warn(isUnfinished ? text + UNFINISHED_NOTE : text, parent);
         throwIfFailures("VaultCluster", name, losesLog ? [...failures, describeLostLog()] : failures);
     });

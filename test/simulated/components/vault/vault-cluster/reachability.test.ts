@@ -262,6 +262,24 @@ describe("the log service", () => {
         });
     });
 
+    test.each<[Changes, Lookups]>([
+        [{}, { getRouteTable: DENIED }],
+        [LIMITED, { getVpcEndpoint: DENIED }],
+    ])("stops a first update that cannot look for a path (%#)", async (changes, lookups) => {
+        const { mocks, changed } = script(lookups);
+        await preview(withDefaultLog(changes), { mocks });
+        await expect(deploy(withDefaultLog(changes), { mocks })).rejects.toThrow(
+            /audit log is lost.*Allow ec2:Describe.*"logs" to `assumeReachable`/,
+        );
+        expect(changed.filter((name) => /group|template/.test(name))).toEqual([]);
+        await deploy(withDefaultLog({ ...changes, assumeReachable: ["logs"] }), { mocks });
+        await (await deploy(withDefaultLog(changes))).update(withDefaultLog(changes), { mocks });
+    });
+
+    test("needs no lookup that cannot change the answer", async () => {
+        await deploy(withDefaultLog({}), script({ getVpc: DENIED, getNatGateways: DENIED }));
+    });
+
     test("only warns a cluster that already sends its log", async () => {
         const stack = await deploy(withDefaultLog({}));
         const { mocks } = script({ ...withRoutes(), ...withEndpoints(CORE) });
