@@ -8,9 +8,10 @@ export interface Claim {
     /** The API group, which is empty for Kubernetes's core. */
     readonly group: string;
     readonly name: string;
+    /** A Bundle that names no namespaces has none. */
     readonly namespace?: string | undefined;
-    /** For a Bundle's ConfigMaps: the label selector of their namespaces, which is empty for all. */
-    readonly namespaceSelector?: string;
+    /** For a Bundle's ConfigMaps: the labels that their namespaces have, as `key=value`. */
+    readonly labels?: readonly string[];
 }
 
 const nameSchema = z.object({ name: z.string(), namespace: z.string().optional() });
@@ -18,9 +19,8 @@ const objectSchema = z.object({ metadata: nameSchema });
 const certificateSchema = z.object({ spec: z.object({ secretName: z.string() }) });
 const selectorSchema = z.object({
     matchLabels: z.record(z.string(), z.string()).default({}),
-    matchExpressions: z
-        .array(z.object({ key: z.string(), operator: z.literal("In"), values: z.array(z.string()) }))
-        .default([]),
+    // TrustBundle has one expression at most, for the namespaces' names.
+    matchExpressions: z.array(z.object({ values: z.array(z.string()) })).default([]),
 });
 const bundleSchema = z.object({
     spec: z.object({ target: z.object({ namespaceSelector: selectorSchema.prefault({}) }) }),
@@ -51,10 +51,17 @@ export function listClaims(type: string, properties: unknown): readonly Claim[] 
 function listBundleTargets(name: string, properties: unknown): Claim[] {
     const selector = bundleSchema.safeParse(properties).data?.spec.target.namespaceSelector;
     if (selector === undefined) return [];
-    const terms = [
-        ...Object.entries(selector.matchLabels).map(([key, value]) => `${key}=${value}`),
-        ...selector.matchExpressions.map(({ key, values }) => `${key} in (${values.join(",")})`),
-    ];
-    const namespaceSelector = terms.toSorted().join(",");
-    return [{ writer: "trust-manager", kind: "ConfigMap", group: "", name, namespaceSelector }];
+    const labels = Object.entries(selector.matchLabels).map(([key, value]) => `${key}=${value}`);
+    const claim = { writer: "trust-manager", kind: "ConfigMap", group: "", name, labels } as const;
+    return selector.matchExpressions[0]?.values.map((namespace) => ({ ...claim, namespace })) ?? [claim];
+}
+
+/** Checks whether a deployed claim already has every object that another takes. */
+export function coversClaim(deployed: Claim, claim: Claim): boolean {
+    const namespace = deployed.namespace ?? (deployed.labels && claim.namespace);
+    return (
+        (["writer", "kind", "group", "name"] as const).every((key) => deployed[key] === claim[key]) &&
+        namespace === claim.namespace &&
+        (deployed.labels ?? []).every((label) => claim.labels?.includes(label))
+    );
 }

@@ -31,6 +31,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
     Gateway: `Set another ${quoteArgument("gatewayName")}, or add listeners to it with ${quoteArgument("parentGateway")}`,
     Bundle: `Set another ${quoteArgument("configMapName")}`,
 };
+export const OVERWRITE_VARIABLE = "PORTCULLIS_ALLOW_OVERWRITE";
 export const UPSERT = "PULUMI_K8S_UPSERT_EXISTING_OBJECTS=true PULUMI_K8S_ENABLE_PATCH_FORCE=true";
 
 export function formatObject({
@@ -82,4 +83,36 @@ export function findConflict(claim: Claim, live: LiveObject, upserts: boolean): 
             return { isRefused: !upserts && !live.managers.includes("pulumi-kubernetes"), message };
         }
     }
+}
+
+interface Unseen {
+    /** Why kubectl has no answer. */
+    readonly problem: string;
+    /** The provider's answer, if it has one. */
+    readonly exists: boolean | undefined;
+    readonly accepted: readonly string[];
+    readonly isPreview: boolean;
+}
+
+/** Judges a claim that kubectl could not look up, and whose writer overwrites without asking. */
+export function judgeUnseen(claim: Claim, { problem, exists, accepted, isPreview }: Unseen): Conflict[] {
+    const { writer, kind, namespace, name } = claim;
+    const id = [kind, namespace ?? [], name].flat().join("/");
+    if (exists === false || accepted.includes(id)) return [];
+    const fact = exists
+        ? `The ${formatObject(claim)} exists already, and ${writer} would overwrite it. Its owner`
+        : `If a ${formatObject(claim)} exists already, it will be overwritten. Its existence`;
+    const doubt = `${fact} cannot be checked, because ${problem}.`;
+    // With upsertExistingObjects, an answer would only lead to a warning too.
+    if (writer === "provider") return [{ isRefused: false, message: doubt }];
+    const way =
+        namespace === undefined ? `list the ${quoteArgument("namespaces")}` : "let the provider get it";
+    const remedy = `Correct that, or ${exists ? "use another name" : way}. If nobody else uses that name, add ${id} to the comma-separated ${OVERWRITE_VARIABLE} for one run.`;
+    const isRefused = exists === true || !isPreview;
+    return [
+        {
+            isRefused,
+            message: `${doubt} ${isRefused ? "" : "The update stops if it cannot either. "}${remedy}`,
+        },
+    ];
 }

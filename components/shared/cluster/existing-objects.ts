@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { isInlineProgram } from "../../../provider/engine/classes/engine";
-import { getMocks } from "../../../provider/engine/classes/internals";
+import { checkExistence, getMocks } from "../../../provider/engine/classes/internals";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { memoize } from "../../../provider/shared/memo";
 import { nameArgument } from "../../../provider/shared/text/naming";
@@ -13,8 +13,8 @@ import { waitForCheck } from "../chain";
 import type { DeployedContext } from "../labels";
 import { readLastOutputs } from "../state/read-state";
 import { warnNow } from "../warn";
-import { listClaims, type Claim } from "./claims";
-import { findConflict, formatObject, type LiveObject } from "./conflicts";
+import { coversClaim, listClaims, type Claim } from "./claims";
+import { findConflict, judgeUnseen, OVERWRITE_VARIABLE, type Conflict, type LiveObject } from "./conflicts";
 import { listObjects, type Listing } from "./kubectl";
 
 const settingField = z.coerce
@@ -41,14 +41,10 @@ export function createClusterCheck(
     isProtected: () => boolean,
 ): pulumi.ResourceTransformation {
     const clusters = new Map<pulumi.Resource | undefined, Promise<Cluster | undefined>>();
-    const inspections: Promise<readonly string[]>[] = [];
-    let deployedClaims: Promise<ReadonlySet<string> | undefined> | undefined;
-    const check = async ({
-        resource,
-        type,
-        name,
-        props,
-    }: pulumi.ResourceTransformationArgs): Promise<void> => {
+    const inspections: Promise<readonly Conflict[]>[] = [];
+    let deployedClaims: Promise<readonly Claim[] | undefined> | undefined;
+    const check = async (child: pulumi.ResourceTransformationArgs): Promise<void> => {
+        const { resource, type, name, props, opts } = child;
         const deployed = await (deployedClaims ??= readDeployedClaims());
         const provider = resource.getProvider(type);
         if (!clusters.has(provider)) clusters.set(provider, openCluster(provider));
@@ -59,18 +55,19 @@ export function createClusterCheck(
             return;
         }
         const started = listClaims(type, (await resolvePlanned(props)).all)
-            .filter((claim) => !deployed.has(JSON.stringify(claim)))
-            .map((claim) => inspectClaim(component, cluster, claim));
+            .filter((claim) => !deployed.some((each) => coversClaim(each, claim)))
+            .map((claim) => inspectClaim(cluster, claim, { provider, version: opts.version }));
         inspections.push(...started);
         // Waiting for the siblings too names them in one error, and keeps a Role from being created for a refused account.
-        await Promise.all(started);
-        const refusals = (await Promise.all(inspections)).flat();
+        for (const { isRefused, message } of (await Promise.all(started)).flat())
+            if (!isRefused) warnNow(message, component);
+        const refusals = (await Promise.all(inspections)).flat().filter(({ isRefused }) => isRefused);
         if (refusals.length === 0) return;
         await context.guard(() => {
             throw new PortcullisError({
                 code: "InvalidConfiguration",
-                problem: `${context.kind} "${context.name}" is refused, because it would write objects that it did not create:`,
-                remedy: formatTruncatedList(refusals, (text) => text)
+                problem: `${context.kind} "${context.name}" is refused, because it may write objects that it did not create:`,
+                remedy: formatTruncatedList(refusals, ({ message }) => message)
                     .map((text) => `  - ${text}`)
                     .join("\n"),
             });
@@ -104,11 +101,10 @@ async function rejectSwitchToFiles(
     });
 }
 
-async function readDeployedClaims(): Promise<ReadonlySet<string> | undefined> {
+async function readDeployedClaims(): Promise<readonly Claim[] | undefined> {
     const state = await readStackState();
     if (!("resources" in state)) return undefined;
-    const claims = state.resources.flatMap(({ type, outputs }) => listClaims(type, outputs));
-    return new Set(claims.map((claim) => JSON.stringify(claim)));
+    return state.resources.flatMap(({ type, outputs }) => listClaims(type, outputs));
 }
 
 /** Returns undefined if a preview does not know one of the provider's settings. */
@@ -153,26 +149,30 @@ export async function isUpserting(component: pulumi.ComponentResource): Promise<
     return cluster?.upserts ?? readUpsertSetting("");
 }
 
-/** Prints the warnings about a claim, and returns the reasons to refuse it. */
-async function inspectClaim(component: pulumi.Resource, cluster: Cluster, claim: Claim): Promise<string[]> {
+/** Asks kubectl, which also sees who has written an object, and otherwise the provider. */
+async function inspectClaim(
+    cluster: Cluster,
+    claim: Claim,
+    opts: pulumi.ResourceOptions,
+): Promise<Conflict[]> {
     const found = await findClaimed(cluster, claim);
-    if ("problem" in found) {
-        const overwrites = claim.writer === "provider" ? cluster.upserts : claim.writer !== "helm";
-        if (overwrites)
-            warnNow(
-                `If a ${formatObject(claim)} exists already, it will be overwritten. Its existence cannot be checked, because ${found.problem}. Correct that, or make sure that the name is free.`,
-                component,
-            );
-        return [];
-    }
-    const conflicts = found.objects.flatMap((live) => findConflict(claim, live, cluster.upserts) ?? []);
-    for (const { isRefused, message } of conflicts) if (!isRefused) warnNow(message, component);
-    return conflicts.filter(({ isRefused }) => isRefused).map(({ message }) => message);
+    if ("objects" in found)
+        return found.objects.flatMap((live) => findConflict(claim, live, cluster.upserts) ?? []);
+    const { writer, kind, name, namespace } = claim;
+    // Helm and the provider refuse a taken name themselves.
+    if (writer === "helm" || (writer === "provider" && !cluster.upserts)) return [];
+    const inputs = { apiVersion: "v1", kind, metadata: { name, namespace } };
+    const exists =
+        writer === "provider" || namespace === undefined
+            ? undefined
+            : await checkExistence(`kubernetes:core/v1:${kind}`, `${namespace}/${name}`, inputs, opts);
+    const accepted = process.env[OVERWRITE_VARIABLE]?.split(",") ?? [];
+    return judgeUnseen(claim, { ...found, exists, accepted, isPreview: pulumi.runtime.isDryRun() });
 }
 
 /** Lists a whole kind where it can, so that many objects need one process. */
 async function findClaimed(cluster: Cluster, claim: Claim): Promise<Listing> {
-    const { writer, kind, group, name, namespace = "", namespaceSelector = "" } = claim;
+    const { writer, kind, group, name, namespace = "", labels = [] } = claim;
     const query = [group === "" ? kind : `${kind}.${group}`, `--namespace=${namespace}`];
     if (writer === "helm")
         return filterListing(
@@ -181,9 +181,10 @@ async function findClaimed(cluster: Cluster, claim: Claim): Promise<Listing> {
         );
     if (writer !== "trust-manager")
         return filterListing(await cluster.list(...query), (live) => live.name === name);
-    const found = await cluster.list(kind, "--all-namespaces", `--field-selector=metadata.name=${name}`);
-    if ("problem" in found || found.objects.length === 0 || namespaceSelector === "") return found;
-    const selected = await cluster.list("Namespace", `--selector=${namespaceSelector}`);
+    const all = await cluster.list(kind, "--all-namespaces", `--field-selector=metadata.name=${name}`);
+    const found = filterListing(all, (live) => namespace === "" || live.namespace === namespace);
+    if ("problem" in found || found.objects.length === 0 || labels.length === 0) return found;
+    const selected = await cluster.list("Namespace", `--selector=${labels.join(",")}`);
     if ("problem" in selected) return selected;
     return filterListing(found, (live) => selected.objects.some((other) => other.name === live.namespace));
 }

@@ -1,4 +1,4 @@
-/** Lists objects with kubectl, which signs in as the provider does. The provider has no function that looks one up. */
+/** Lists objects with kubectl, which signs in as the provider does. A program cannot make the provider list any. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -54,7 +54,7 @@ export async function listObjects(
         running.child.stdin?.end();
         return { objects: (await running).stdout.split("\n").filter(Boolean).map(parseLine) };
     } catch (error) {
-        return explainFailure(error);
+        return explainFailure(error, query[0] ?? "");
     } finally {
         if (folder !== undefined) await rm(folder, { recursive: true, force: true }).catch(() => undefined);
     }
@@ -67,11 +67,11 @@ function parseLine(line: string): LiveObject {
 }
 
 /** Quotes nothing, because kubectl's errors can contain parts of the kubeconfig or of an object. */
-function explainFailure(error: unknown): Listing {
+function explainFailure(error: unknown, kind: string): Listing {
     const stderr = isObject(error) && typeof error.stderr === "string" ? error.stderr : undefined;
     if (stderr === undefined) return { problem: "the temporary folder cannot be written" };
     if (getSystemCode(error) === "ENOENT") return { problem: "kubectl is not on PATH" };
-    if (stderr.includes("(Forbidden)")) return { problem: "the provider may not list such objects" };
+    if (stderr.includes("(Forbidden)")) return { problem: `the provider may not list each ${kind}` };
     // Kubernetes's own kinds are only missing if the discovery has failed.
     if (/doesn't have a resource type "(?!Secret"|ConfigMap"|Namespace")/i.test(stderr))
         return { objects: [] };

@@ -9,6 +9,7 @@ import { TrustBundle } from "../../../components/kubernetes/trust-bundle/trust-b
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack } from "../../../tools/pulumi/engine";
 import { choosePlugins } from "../../../tools/pulumi/plugins";
+import { parseKubeconfig } from "../../../tools/pulumi/plugins/kubernetes/kubeconfig";
 import { asProperties } from "../../../tools/pulumi/plugins/values";
 import { trustDefinitions } from "../../support/kubernetes/crds";
 import { BUILDING, openKubernetes, TEST, type KubernetesGround } from "../../support/kubernetes/kubernetes";
@@ -77,5 +78,46 @@ describe("the Bundle of a TrustBundle", function () {
         const { message } = await failureOf(stack.preview());
         assert.match(message, /Bundle "taken" exists already[^]*ConfigMap "shop\/taken" exists already/);
         assert.doesNotMatch(message, /blog/);
+    });
+
+    it("is looked up by the provider without kubectl, and not deployed if nothing can look", async function () {
+        this.timeout(OPENING);
+        assert(cluster);
+        const { client, kubeconfig } = cluster;
+        const roots = (await currentAuthority()).certificatePem;
+        const metadata = { name: "unseen", namespace: "shop" };
+        await client.apply({ apiVersion: "v1", kind: "ConfigMap", metadata }, TEST);
+        const declare = (namespaces?: string[], config = kubeconfig) => ({
+            program: () => {
+                const provider = new Provider("cluster", { kubeconfig: config });
+                new TrustBundle("unseen", { roots, ...(namespaces && { namespaces }) }, { provider });
+                return Promise.resolve();
+            },
+        });
+        const engine = { cli: await findPulumi(), workDir: resolve(__dirname, "..", "..", "..") };
+        const stack = await openStack({
+            ...engine,
+            ...declare(),
+            project: "unseen",
+            stack: "test",
+            directory: join(directory, "unseen"),
+            plugins: await choosePlugins(["kubernetes"], engine),
+        });
+        const { PATH = "" } = process.env;
+        // The engine keeps its own PATH.
+        process.env.PATH = directory;
+        try {
+            const taken = await failureOf(stack.preview(declare(["shop"])));
+            assert.match(taken.message, /ConfigMap "shop\/unseen" exists already.*kubectl is not on PATH/);
+            const denied = kubeconfig.replace(parseKubeconfig(kubeconfig).token, "expired");
+            assert.match((await stack.preview(declare(["blog"], denied))).stdout, /The update stops/);
+            assert.match((await failureOf(stack.up(declare()))).message, /list the `namespaces`/);
+            const bundle = { apiVersion: "trust.cert-manager.io/v1alpha1", kind: "Bundle", name: "unseen" };
+            assert.equal(await client.read(bundle), undefined);
+            assert.doesNotMatch((await stack.up(declare(["blog"]))).stdout, /cannot be checked/);
+            assert(await client.read(bundle));
+        } finally {
+            process.env.PATH = PATH;
+        }
     });
 });

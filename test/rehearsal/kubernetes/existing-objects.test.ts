@@ -181,7 +181,7 @@ describe("objects that exist in the cluster", function () {
         assert.match(stdout, /Helm release "shop\/cert-manager" exists already/);
         assert.match(
             stdout,
-            /ConfigMap "roots" .* cannot be checked, because the provider of this inline program/,
+            /ConfigMap "shop\/roots" .* cannot be checked, because the provider of this inline program/,
         );
     });
 

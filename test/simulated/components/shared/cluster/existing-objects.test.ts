@@ -68,6 +68,11 @@ test.each<[string, Record<string, string | Error>, object?]>([
     ['Role "shop/edge" exists', { Role: THEIRS }],
     ["cert-manager would overwrite", { Secret: THEIRS }, UPSERTS],
     ["trust-manager would overwrite", { ConfigMap: THEIRS, Namespace: "shop" }],
+    ["may not list each Namespace", { ConfigMap: THEIRS, Namespace: FORBIDDEN }],
+    [
+        "cannot reach the cluster",
+        { ConfigMap: new Error("the server doesn'\\''t have a resource type \"ConfigMap\"") },
+    ],
 ])("creates none of its objects: %s", async (reason, answers, settings = {}) => {
     scriptCluster(answers);
     const { mocks, changed } = scriptProviders();
@@ -79,11 +84,7 @@ test.each<[string, Record<string, string | Error>, object?]>([
     ["", { Role: "other\\tshop", ConfigMap: THEIRS, Namespace: "blog", Certificate: FORBIDDEN }],
     ["this stack takes it over", { Role: THEIRS }, UPSERTS],
     ["may not list", { Role: FORBIDDEN }, UPSERTS],
-    ["may not list", { ConfigMap: THEIRS, Namespace: FORBIDDEN }],
-    [
-        "cannot reach the cluster",
-        { Secret: new Error("the server doesn'\\''t have a resource type \"Secret\"") },
-    ],
+    ["", { Secret: FORBIDDEN }],
 ])("goes on, with the warning %p (%#)", async (warning, answers, settings = {}) => {
     const readCalls = scriptCluster(answers);
     await deploy(program(), { config: configure(settings) });
@@ -100,7 +101,7 @@ test("asks nothing about what it has deployed, imports or only renders, nor a cl
     await deploy(program({ import: "shop/edge" }), { config: configure() });
     await deploy(program(), { config: configure({ "kubernetes:renderYamlToDirectory": "out" }) });
     setVariable("KUBECONFIG", __filename);
-    await deploy(program());
+    await expect(deploy(program())).rejects.toThrow("inline program");
     expect(readCalls()).toBe("");
 });
 
@@ -151,8 +152,8 @@ test.each([
     ["inline program has no `kubeconfig`", ""],
 ])("does not take a name for free if it cannot ask: %s", async (reason, kubeconfig) => {
     setVariable("PATH", createFolder());
-    await deploy(program(), { config: configure({ "kubernetes:kubeconfig": kubeconfig }) });
-    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining(reason));
+    const config = configure({ "kubernetes:kubeconfig": kubeconfig });
+    await expect(deploy(program(), { config })).rejects.toThrow(reason);
 });
 
 test.each<[string | Error, unknown]>([

@@ -1,6 +1,6 @@
 /** Tests which names a Kubernetes resource claims, and which objects in the cluster stand in its way. */
 import { expect, test } from "@jest/globals";
-import { listClaims, type Claim } from "../../../../../components/shared/cluster/claims";
+import { coversClaim, listClaims, type Claim } from "../../../../../components/shared/cluster/claims";
 import { findConflict, type LiveObject } from "../../../../../components/shared/cluster/conflicts";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 
@@ -17,16 +17,36 @@ test("a Certificate claims its Secret, and a Helm release its record", () => {
     ]);
 });
 
-test.each([
-    [undefined, ""],
-    [{ matchLabels: { team: "web", stage: "live" } }, "stage=live,team=web"],
-    [{ matchLabels: { team: UNKNOWN } }, undefined],
-])("a Bundle with the selector %j claims ConfigMaps in %p", (namespaceSelector, expected) => {
-    const [, claim] = listClaims("kubernetes:trust.cert-manager.io/v1alpha1:Bundle", {
+const claimConfigMaps = (namespaceSelector?: object) =>
+    listClaims("kubernetes:trust.cert-manager.io/v1alpha1:Bundle", {
         metadata,
         spec: { target: { namespaceSelector } },
-    });
-    expect(claim?.namespaceSelector).toBe(expected);
+    }).slice(1);
+const named = (...values: unknown[]) => ({ matchExpressions: [{ values }] });
+const WEB = { matchLabels: { team: "web" } };
+
+test.each([
+    [undefined, [{ labels: [] }]],
+    [
+        { ...WEB, ...named("shop", "blog") },
+        [{ namespace: "shop", labels: ["team=web"] }, { namespace: "blog" }],
+    ],
+    [{ matchLabels: { team: UNKNOWN } }, []],
+])("a Bundle with the selector %j claims the ConfigMaps %j", (selector, expected) => {
+    expect(claimConfigMaps(selector)).toMatchObject(expected);
+});
+
+test.each([
+    [{}, named("shop"), [true]],
+    [{}, WEB, [true]],
+    [WEB, {}, [false]],
+    [named("shop"), {}, [false]],
+    [named("shop"), named("shop", "blog"), [true, false]],
+    [WEB, { matchLabels: { team: "data" } }, [false]],
+])("a Bundle that goes from %j to %j has these ConfigMaps already: %j", (last, next, expected) => {
+    const deployed = claimConfigMaps(last);
+    const covered = claimConfigMaps(next).map((claim) => deployed.some((each) => coversClaim(each, claim)));
+    expect(covered).toEqual(expected);
 });
 
 test.each<[Claim["writer"], Partial<LiveObject>, boolean, boolean | undefined]>([
