@@ -1,7 +1,7 @@
 /** Defines the OfflineAuthority component: a three-tier PKI whose root key stays offline. */
 import * as pulumi from "@pulumi/pulumi";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
-import { createAuthoritySchema, checkSignedArgs } from "./schema";
+import { createAuthoritySchema, checkSignedArgs, explainExhaustedPath } from "./schema";
 import { createDevelopmentHierarchy } from "./development";
 import {
     predictCertificates,
@@ -18,14 +18,12 @@ import { planHistory } from "./trust/deployed-trust";
 import { listValidCertificates, type AuthorityCertificate } from "./valid-certificates";
 import { publishTrust } from "./trust/publish-trust";
 import type { PublishedList } from "../../../provider/pki/trust-record";
-import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
 import { createInputGate } from "../../shared/guard";
 import { inform, warn, warnNow } from "../../shared/warn";
 import { withMockFallback } from "../../shared/mock-fallback";
 import { Component } from "../../shared/component";
-import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
 import { chooseWording, getNaming, nameProperty, spellArgument } from "../../../provider/shared/text/naming";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
@@ -170,15 +168,8 @@ export class OfflineAuthority extends Component {
                 this,
             );
         }
-        const { intermediate = "", root = "" } = result.certificates;
-        const exhausted = findExhaustedAuthority(
-            parseBundle(intermediate + root).map((certificate) => ({ certificate })),
-        );
-        if (exhausted !== undefined)
-            warn(
-                `${chooseWording("signed: ", "")}The path length of ${formatCertificate(exhausted.certificate)} does not let the intermediate sign VaultPki's issuing CA. Have a CA nearer the root sign it.`,
-                this,
-            );
+        const exhausted = explainExhaustedPath(result.certificates);
+        if (exhausted !== undefined) warn(chooseWording("signed: ", "") + exhausted, this);
         return result.certificates;
     }
 

@@ -1,5 +1,7 @@
 /** Defines the limits of OfflineAuthority's arguments. Those of its requests are CertificateRequest's own. */
 import { z } from "zod";
+import { findExhaustedAuthority } from "../../../provider/pki/chains/rules";
+import { formatCertificate, parseBundle } from "../../../provider/pki/x509/issuance";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { normaliseListFolder } from "../../../provider/pki/offline/list-address";
 import { parseRevocationList } from "../../../provider/pki/x509/revocation-list";
@@ -108,6 +110,16 @@ export function checkSignedArgs(signed: SignedArgs): SignedCheckResult {
         return pem === undefined ? [] : [{ tier, property: nameProperty(`signed.${tier}`), pem }];
     });
     return checkSignedCertificates(texts, new Date());
+}
+
+/** Says why the intermediate cannot sign a CA, if so. The certificates are normalised PEM. */
+export function explainExhaustedPath({ intermediate = "", root = "" }: SignedArgs): string | undefined {
+    const chain = parseBundle(intermediate + root).map((certificate) => ({ certificate }));
+    const exhausted = findExhaustedAuthority(chain);
+    return (
+        exhausted &&
+        `The path length of ${formatCertificate(exhausted.certificate)} does not let the intermediate sign VaultPki's issuing CA. Ask for an intermediate with path length 1, from a CA whose own is at least 2.`
+    );
 }
 
 function checkRequest(

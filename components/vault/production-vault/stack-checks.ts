@@ -6,11 +6,13 @@ import { tryReadBundle } from "../../../provider/pki/x509/file-formats";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
 import { knowsStackKeys, LOST_STATE_HINT } from "../../pki/keep-signed";
+import { checkSignedArgs, explainExhaustedPath } from "../../pki/offline-authority/schema";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { DeployedContext } from "../../shared/labels";
 import type { ProductionSettings } from "./args";
 import { findUnusableKeys } from "./file-checks";
 import { INTERMEDIATE_KEY_FILE, locate, type Folder } from "./folder";
+import { buildAuthorityArgs } from "./parts";
 import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const getFolderOwners = oncePerRun(() => new Map<string, string>());
@@ -64,13 +66,18 @@ export async function checkDeployed(
         const reason = `The certificate is for a key that this new Vault does not have. Move it away, run \`pulumi up\`, and sign the CSR in the output ${quoteArgument("issuerRequest")}. ${LOST_STATE_HINT}`;
         throw invalidArgsError(kind, name, [{ property: issuer.path, reason }]);
     }
-    // A cluster that has its shares must not wait for a holder whose key has expired since.
+    // A cluster that has its shares must not wait for a holder whose key has expired since, or for a new intermediate.
     const mayHaveShares =
         children.some(({ type }) => type.endsWith(":VaultCluster")) ||
         args.rebuild !== undefined ||
         args.cluster?.adopt === true;
-    if (folder.isServerSigned && !mayHaveShares)
-        throwIfFailures(kind, name, await findUnusableKeys(args, folder, new Date()));
+    if (mayHaveShares) return;
+    const reason = explainExhaustedPath(
+        checkSignedArgs(buildAuthorityArgs(args, folder).signed ?? {}).certificates,
+    );
+    if (reason !== undefined)
+        throw invalidArgsError(kind, name, [{ property: folder.signed.intermediate.path, reason }]);
+    if (folder.isServerSigned) throwIfFailures(kind, name, await findUnusableKeys(args, folder, new Date()));
 }
 
 async function findPredecessor(

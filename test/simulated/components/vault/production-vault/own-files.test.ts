@@ -77,6 +77,24 @@ test(
     LIMIT,
 );
 
+test(
+    "an intermediate with path length 0 is refused until nodes run",
+    async () => {
+        const writeIntermediate = (pem: string) => {
+            writeFiles(folder, { "intermediate-ca.pem": pem });
+        };
+        const exhausted = await certified("issuer", tiers.intermediate.request, tiers.root);
+        writeIntermediate(exhausted);
+        await expect(preview(declare())).rejects.toThrow(/intermediate-ca\.pem: .*with path length 1/);
+        writeIntermediate(tiers.intermediate.pem);
+        writeFiles(folder, { "vault.pem": tiers.server.pem });
+        const stack = await deploy(declare());
+        writeIntermediate(exhausted);
+        expect((await stack.preview(declare())).warnings.join()).toContain("with path length 1");
+    },
+    LIMIT,
+);
+
 describe("a certificate for a key that the stack does not have", () => {
     test(
         "is refused in the first preview, which passes once it is moved away",
