@@ -37,9 +37,16 @@ const GITHUB: Issuer = {
         '"repo:<owner>/<name>:" and then "ref:refs/heads/<branch>", "ref:refs/tags/<tag>", "environment:<name>" or "pull_request"',
 };
 
+const EKS: Issuer = {
+    url: /^oidc[.-]eks\.[^/]+\/id\//,
+    forms: ["system:serviceaccount:<name>:<name>"],
+    example: '"system:serviceaccount:<namespace>:<name>"',
+};
+
 const WORKSPACE_OR_STACK = ["workspace:<name>:run_phase", "stack:<text>:deployment:<text>:operation"];
 const ISSUERS: readonly Issuer[] = [
     GITHUB,
+    EKS,
     {
         url: /^gitlab\.[^/]+$/,
         // People sign in at the same issuer, and have their ID as the subject.
@@ -140,7 +147,8 @@ export function findContradictedClaim(entry: Entry): string | undefined {
     const { conditions } = entry;
     const subject = readCondition(conditions.subject);
     const issuer = ISSUERS.find(({ url }) => url.test(readIssuer(entry)));
-    if (subject === undefined || issuer === undefined) return undefined;
+    // The parts of a service account's subject are not names of claims.
+    if (subject === undefined || issuer === undefined || issuer === EKS) return undefined;
     const isName = (value: string): boolean => /[^\d*?]/.test(value);
     const misnamed = Object.keys(conditions).find(
         (claim) => NUMERIC_CLAIM.test(claim) && listValues(conditions[claim]).every(isName),

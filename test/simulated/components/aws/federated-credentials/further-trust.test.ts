@@ -176,7 +176,7 @@ test.each<[string, FederatedRoleArgs, FederatedRoleArgs, FederatedRoleArgs]>([
     ],
 ])("the deployer cannot lose %s at once", async (_case, before, refused, safe) => {
     const other = (api: object) => ({
-        roles: { api: { subjects: [API], ...api }, other: { subjects: ["bob"] } },
+        roles: { api: { subjects: [API], ...api }, other: { subjects: ["system:serviceaccount:shop:bob"] } },
     });
     const state = await deploy({}, other(before));
     const { printed, allowLockout } = await up(state, {}, other(refused));

@@ -11,6 +11,7 @@ import { ADMIN, declare, findToken, tryChange, useGates } from "../../shared/gat
 
 useGates();
 
+const EKS = "oidc.eks.eu-west-3.amazonaws.com/id/A1";
 const HUB = "token.actions.githubusercontent.com";
 const SHOP = "repo:example/shop";
 const NUMBERED = "repo:example@12/shop@34";
@@ -141,6 +142,8 @@ describe("a first deployment", () => {
             "app.terraform.io",
             `${WORKSPACE} | ${WORKSPACE}:run_phase:destroy | organization:example:workspace:shop:*`,
         ),
+        ...list(EKS, "shop:api | api | system:serviceaccount:shop/api | system:serviceaccounts:shop:*"),
+        ["oidc-eks.eu-west-3.api.aws/id/A1", "shop:api"],
     ])("at %s refuses the form of %s", (host, subject) => {
         expect(review(undefined, subject, {}, host)).toContain("the issuer's subjects are");
     });
@@ -163,6 +166,10 @@ describe("a first deployment", () => {
             "app.terraform.io",
             `${WORKSPACE}:run_phase:* | organization:example:* | organization:example:module:vpc:operation:test_run
             | organization:example:project:a:stack:b:deployment:c:operation:plan`,
+        ),
+        ...list(
+            EKS,
+            "system:serviceaccount:shop:api.v2 | system:serviceaccount:shop:* | system:serviceaccount:role:api",
         ),
         ["sso.example.org", SHOP],
     ])("at %s takes %s", (host, subject) => {
