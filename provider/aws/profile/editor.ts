@@ -1,8 +1,16 @@
 /** Decides how CliProfile changes its section. It owns the settings that it writes; all others are the user's. */
 import { hashProfile } from "../../shared/files/drift";
+import { fileNotWrittenError } from "../../shared/files/errors";
 import type { ProfileEditor, ProfileRecord } from "../../shared/files/profile";
 import { formatSection, readSection, withoutSection, withSection, type LocatedSection } from "./section";
-import { copySettings, parseSettings, removeSettings, setSettings, type Settings } from "./settings";
+import {
+    copySettings,
+    parseSettings,
+    removeSettings,
+    setSettings,
+    swallowsHeader,
+    type Settings,
+} from "./settings";
 
 /** What the last deployment wrote. */
 export interface WrittenProfile extends ProfileRecord {
@@ -76,10 +84,20 @@ export function openSection(
             usersValues.length === 0
                 ? undefined
                 : setSettings(written?.found ?? header, Object.fromEntries(usersValues)),
-        withProfile: () => withSection(file, setSettings(restored, settings)),
+        withProfile: () => replaceSection(file, setSettings(restored, settings)),
         withOriginal: restore,
         withoutProfile: () => (file.section === undefined ? file.text : restore(written?.found)),
     };
+}
+
+function replaceSection(file: LocatedSection, section: string): string {
+    const [next] = /^[ \t]*\[.*/m.exec(file.text.slice(file.section?.end ?? Infinity)) ?? [];
+    if (next === undefined || !swallowsHeader(section, next) || swallowsHeader(readSection(file) ?? "", next))
+        return withSection(file, section);
+    throw fileNotWrittenError(
+        `The header after the profile ${JSON.stringify(file.profile)} is indented, so tools would read it as part of a new setting`,
+        "Move that header to the start of its line.",
+    );
 }
 
 /** Returns the digest of what would be overwritten, or undefined if the section has only preferences, such as a region. */

@@ -54,6 +54,11 @@ export function copySettings(section: string, source: string, isChosen: (key: st
     return append(section, copies.join(""));
 }
 
+/** Returns whether the AWS CLI would read a header after the section as part of the section's last setting. */
+export function swallowsHeader(section: string, header: string): boolean {
+    return parseLines(append(section, header)).at(-1)?.value === header.trim();
+}
+
 /** As in the AWS CLI, a line continues a setting if it is indented further than that setting's first line. */
 function parseLines(section: string): readonly Line[] {
     let current = { key: "", indent: Infinity };
