@@ -1,7 +1,6 @@
 /** Finds the AWS profile that ran `portcullis credentials`. AWS tools do not tell a credential process its profile. */
 import { isDeepStrictEqual } from "node:util";
 import {
-    getSelectedProfile,
     readProfiles,
     resolveProfileChain,
     type Profiles,
@@ -12,6 +11,11 @@ import { toSignInFailure } from "../session/failure-record";
 import { SignInFailed } from "../sign-in/failure";
 import { splitWords } from "../sign-in/oidc/open-browser";
 import { parseFlags, type ParsedArgs } from "./flags";
+
+/** Returns the profile that version 2 of the AWS CLI selects. Version 1 prefers the second variable. */
+export function getCliProfile(): string {
+    return [process.env.AWS_PROFILE, process.env.AWS_DEFAULT_PROFILE].find(Boolean) ?? "default";
+}
 
 /**
  * Returns the settings of the calling profile: the profile whose `credential_process` has these flags.
@@ -35,7 +39,7 @@ export function findCallingProfile(
 /** Returns the name of a profile whose `credential_process` has these flags, preferring the selected profile. */
 export function findCallingProfileName(flags: ParsedArgs["flags"]): string | undefined {
     const profiles = readProfiles();
-    const names = [getSelectedProfile(), ...profiles.keys()];
+    const names = [getCliProfile(), ...profiles.keys()];
     return names.find((name) => hasFlags(profiles.get(name)?.credential_process ?? "", flags));
 }
 

@@ -11,7 +11,7 @@ const OPTION_GROUPS: readonly { readonly title: string; readonly options: Option
         title: "Options:",
         options: {
             profile:
-                "AWS profile for `login`, `console` and `logout` (default: AWS_PROFILE), or the name for `setup` to use",
+                "AWS profile for `login`, `console` and `logout` (default: AWS_PROFILE, or AWS_DEFAULT_PROFILE), or the name for `setup` to use",
             provider: "identity provider",
             url: "where to sign in: the SAML client's URL, the ADFS host, Okta's embed link, or the OIDC issuer",
             user: "user name (default: prompt)",

@@ -2,17 +2,17 @@
 import { readStsPreferences } from "../../../provider/aws/api/partitions";
 import { chooseStsEndpoint, type SignInNetwork } from "../session/endpoint";
 import { SignInFailed } from "../sign-in/failure";
-import { readProfiles, getSelectedProfile } from "../../../provider/shared/aws-profiles";
+import { readProfiles } from "../../../provider/shared/aws-profiles";
 import { expandHome } from "../../../provider/shared/files/location";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { findProxy } from "../../../provider/shared/https/proxy";
 import { readCaBundle } from "../../../provider/shared/https/trust";
-import { findCallingProfile } from "./calling-profile";
+import { findCallingProfile, getCliProfile } from "./calling-profile";
 import type { ParsedArgs, ParsedRequest } from "./flags";
 
 /** Reads the flags, the environment and the AWS profile, and validates them before any password prompt. */
 export function resolveNetwork({ flags }: ParsedArgs, request: ParsedRequest): SignInNetwork {
-    const profile = findCallingProfile(readProfiles(), getSelectedProfile(), flags);
+    const profile = findCallingProfile(readProfiles(), getCliProfile(), flags);
     const stsPreferences = readStsPreferences(process.env, profile);
     // Assume the standard AWS partition: the role's actual partition is only known after the sign-in.
     const likelyEndpoint = chooseStsEndpoint("arn:aws:", request.region, request.endpoint, stsPreferences);

@@ -43,8 +43,8 @@ export async function openConsole(args: ParsedArgs): Promise<string> {
     const arn = session.arn ?? profile.args.flags.role ?? "arn:aws:";
     const network = resolveNetwork(profile.args, buildRequest(profile.args, undefined));
     const { endpoint, destination } = locateConsole(arn, [
-        profile.args.flags.region,
         ...(network.sts?.regions ?? []),
+        profile.args.flags.region,
     ]);
     const token = await fetchSignInToken(endpoint, session, network);
     const query = new URLSearchParams({ Action: "login", Destination: destination, SigninToken: token });

@@ -8,6 +8,8 @@ import { parseProfileCommand } from "../calling-profile";
 import type { ParsedArgs } from "../flags";
 import type { Role } from "../roles";
 
+const GENERAL_FLAGS = ["region", "duration", "cache", "askpass", "ca"];
+
 export interface Setup {
     /** The words that start `portcullis`. */
     readonly program: readonly string[];
@@ -24,6 +26,8 @@ export interface PlannedProfile {
     readonly change: "added" | "updated" | "unchanged";
     /** Says why the profile lacks its usual name. */
     readonly notice: string | undefined;
+    /** Says what became of a region that differs from `--region`. */
+    readonly regionNotice: string | undefined;
 }
 
 /** Returns the file's new text. A name is taken if it leads to other credentials, and those are never touched. */
@@ -57,16 +61,21 @@ export async function planProfiles(before: string, path: string, setup: Setup) {
                     "Remove that profile, or choose another --profile.",
                 );
             }
+            // With `--role` there is no sign-in, which would tell whether the role still needs its `--idp`.
+            const keepsIdp = args.flags.role !== undefined && isSameProvider(args, old);
+            const provider = idp ?? (keepsIdp ? old?.flags.idp : undefined);
             const words = [
                 ...program,
                 "credentials",
                 ...listOptions(args, old),
-                ...(idp === undefined ? [] : ["--idp", idp]),
+                ...(provider === undefined ? [] : ["--idp", provider]),
                 "--role",
                 role,
             ];
-            const region =
-                args.flags.region ?? (current.region === undefined ? setup.defaultRegion : undefined);
+            // The `--region` of the last run is part of a repeated line, and no new choice.
+            const given = args.flags.region;
+            const newRegion = given === old?.flags.region ? undefined : given;
+            const region = current.region === undefined ? (given ?? setup.defaultRegion) : newRegion;
             const settings = {
                 credential_process: formatProfileCommand(words),
                 ...(region !== undefined && { region }),
@@ -76,7 +85,11 @@ export async function planProfiles(before: string, path: string, setup: Setup) {
             const notice =
                 obstacle &&
                 `${obstacle} So this role's profile is ${name}. To use the usual name, remove that profile, and run this again.`;
-            profiles.push({ name, change, notice });
+            const regionNotice =
+                given && current.region && given !== current.region
+                    ? `The profile ${name} ${region === undefined ? "keeps" : "no longer has"} the region ${current.region}. \`aws configure set region\` chooses another.`
+                    : undefined;
+            profiles.push({ name, change, notice, regionNotice });
             text = newText;
             break;
         }
@@ -84,13 +97,18 @@ export async function planProfiles(before: string, path: string, setup: Setup) {
     return { text, profiles };
 }
 
-/** Lists a profile's options. Those that its owner has added, such as `--askpass`, stay while the provider does. */
-export function listOptions({ flags, switches }: ParsedArgs, old?: ParsedArgs): readonly string[] {
-    const isSameProvider = old?.flags.provider === flags.provider && old?.flags.url === flags.url;
-    const kept = isSameProvider ? old : undefined;
+function isSameProvider({ flags }: ParsedArgs, old?: ParsedArgs): boolean {
+    return old?.flags.provider === flags.provider && old?.flags.url === flags.url;
+}
+
+/** Lists a profile's options. Its earlier ones stay, except those that belong to a provider that it leaves. */
+export function listOptions(args: ParsedArgs, old?: ParsedArgs): readonly string[] {
+    const { flags, switches } = args;
+    const kept = isSameProvider(args, old) ? old : undefined;
+    const general = Object.entries(old?.flags ?? {}).filter(([name]) => GENERAL_FLAGS.includes(name));
     const secrets = ["client-secret-file", "client-secret-env"];
     const replaced = secrets.some((name) => name in flags) ? secrets : [];
-    const options = Object.entries({ ...kept?.flags, ...flags }).filter(
+    const options = Object.entries({ ...(kept?.flags ?? Object.fromEntries(general)), ...flags }).filter(
         ([name]) => !["profile", "role", "idp"].includes(name) && (name in flags || !replaced.includes(name)),
     );
     const storesPassword = switches.has("store-password") || kept?.switches.has("store-password") === true;

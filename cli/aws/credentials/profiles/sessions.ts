@@ -1,9 +1,5 @@
 /** Implements `portcullis credentials login`, `logout` and `list`, which take their options from AWS profiles. */
-import {
-    getSelectedProfile,
-    readProfiles,
-    resolveProfileChain,
-} from "../../../../provider/shared/aws-profiles";
+import { readProfiles, resolveProfileChain } from "../../../../provider/shared/aws-profiles";
 import { formatColumns } from "../../../shared/terminal/columns";
 import { createSessionCache, findSessionFolder } from "../../session/cache";
 import { isUsable, type Credentials } from "../../session/credentials";
@@ -11,13 +7,23 @@ import { readEndpointOverride } from "../../session/endpoint-override";
 import { toSessionKey } from "../../session/request";
 import { SessionStore, type CacheMode } from "../../session/store";
 import { SignInFailed } from "../../sign-in/failure";
-import { parseProfileCommand } from "../calling-profile";
+import { getCliProfile, parseProfileCommand } from "../calling-profile";
 import { buildRequest, parseChoice, usageError, type ParsedArgs } from "../flags";
 import { runForget } from "../forget";
+import { printSync } from "../output";
 import { renewSession } from "../renew-session";
 
 /** Any other option would make the session one that the profile does not find. */
 const FLAGS_BESIDE_PROFILE = ["profile", "askpass", "authenticator", "factor", "flow", "port"];
+/** What the AWS CLI prefers to a `credential_process`: in the same profile, and in the environment. */
+const RIVAL_KEYS = [
+    "login_session",
+    "sso_session",
+    "sso_start_url",
+    "web_identity_token_file",
+    "credential_source",
+];
+const RIVAL_VARIABLES = ["AWS_ACCESS_KEY_ID", "AWS_WEB_IDENTITY_TOKEN_FILE"];
 
 export interface NamedProfile {
     readonly name: string;
@@ -27,11 +33,13 @@ export interface NamedProfile {
     readonly isChained: boolean;
     /** Whether tools use access keys instead of the session. */
     readonly hasKeys: boolean;
+    /** Another source of credentials beside the `credential_process`. */
+    readonly rivalKey: string | undefined;
 }
 
-/** Finds the profile in `--profile` or AWS_PROFILE. */
+/** Finds the profile in `--profile`, or else the one that the environment selects. */
 export function selectProfile({ flags, switches }: ParsedArgs): NamedProfile {
-    const { profile: name = getSelectedProfile(), ...overrides } = flags;
+    const { profile: name = getCliProfile(), ...overrides } = flags;
     const refused = Object.keys(flags).find((flag) => !FLAGS_BESIDE_PROFILE.includes(flag));
     if (refused !== undefined)
         throw usageError(`--${refused} comes from the profile: change it with \`setup\`.`);
@@ -55,6 +63,7 @@ export function selectProfile({ flags, switches }: ParsedArgs): NamedProfile {
         },
         isChained: chain.some((settings) => settings.role_arn !== undefined),
         hasKeys: chain.some((settings) => settings.aws_access_key_id !== undefined),
+        rivalKey: RIVAL_KEYS.find((key) => chain.at(-1)?.[key] !== undefined),
     };
 }
 
@@ -72,6 +81,17 @@ export function getProfileSession(
 export async function runLogin(args: ParsedArgs): Promise<string> {
     const profile = selectProfile(args);
     const session = await getProfileSession(profile, true);
+    const variable = RIVAL_VARIABLES.find((name) => process.env[name]);
+    if (variable !== undefined)
+        printSync(
+            2,
+            `portcullis: ${variable} is set, so tools may use those credentials instead. Unset it, or give \`aws\` --profile.\n`,
+        );
+    if (profile.rivalKey !== undefined)
+        printSync(
+            2,
+            `portcullis: The profile ${profile.name} also has ${profile.rivalKey}, which tools use instead of this sign-in. Remove that setting.\n`,
+        );
     const row = toRow(profile.name, profile.args, session);
     if (args.switches.has("json")) return `${JSON.stringify(row)}\n`;
     return `Signed in as ${session.arn ?? profile.name} until ${session.expiration.toLocaleString()}.\n`;

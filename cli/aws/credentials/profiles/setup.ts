@@ -46,7 +46,8 @@ export async function runSetup(args: ParsedArgs): Promise<string> {
             return { text, write: [], remove: [], result };
         },
     );
-    for (const { notice } of profiles) if (notice !== undefined) printSync(2, `portcullis: ${notice}\n`);
+    for (const notice of profiles.flatMap((each) => [each.notice, each.regionNotice]))
+        if (notice !== undefined) printSync(2, `portcullis: ${notice}\n`);
     if (args.switches.has("json")) return `${JSON.stringify(profiles)}\n`;
     const rows = formatColumns(
         profiles.map(({ name, change }) => [name, change]),

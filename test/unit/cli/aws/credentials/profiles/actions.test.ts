@@ -1,5 +1,5 @@
 /** Tests the actions that write AWS profiles or take one's name, against a mock provider and the emulated STS. */
-import {
+import fs, {
     appendFileSync,
     existsSync,
     mkdirSync,
@@ -56,6 +56,21 @@ const runWithProvider = (...words: string[]) => run(...scene.args.slice(1), "--c
 const setUp = (...words: string[]) => runWithProvider("setup", ...words);
 const readConfig = () => readFileSync(config, "utf8");
 
+/** Returns what an action prints on stderr. */
+async function readNotices(action: () => Promise<string>): Promise<string> {
+    const printed: string[] = [];
+    const write = fs.writeSync;
+    const spy = jest.spyOn(fs, "writeSync").mockImplementation((...args: Parameters<typeof write>) => {
+        if (args[0] !== 2) return write(...args);
+        printed.push(Buffer.from(args[1]).toString());
+        return args[1].length;
+    });
+    await action().finally(() => {
+        spy.mockRestore();
+    });
+    return printed.join("");
+}
+
 test("a sign-in that cannot ask names the profile to log in to", async () => {
     await setUp("--role", ROLE, "--profile=work");
     for (const name of ["PORTCULLIS_ASKPASS", "SSH_ASKPASS"]) aws.setVariable(name, undefined);
@@ -90,6 +105,45 @@ describe("setup", () => {
         expect([...readProfiles().keys()]).toEqual(["other", NAME, "100000000000-Deploy"]);
         expect(await setUp("--role", ROLE, "--region=eu-west-1")).toContain("updated");
         expect(readProfiles().get(NAME)).toMatchObject({ region: "eu-west-1", output: "text" });
+    });
+
+    test("keeps a chosen region until --region is a new one", async () => {
+        const repeat = (region: string) => readNotices(() => setUp("--role", ROLE, "--region", region));
+        expect((await repeat("eu-west-3")) + (await repeat("eu-west-3"))).toBe("");
+        const chosen = readConfig().replace("region = eu-west-3", "region = us-east-1");
+        writeFileSync(config, chosen);
+        expect(await repeat("eu-west-3")).toContain("keeps the region us-east-1");
+        expect(readConfig()).toBe(chosen);
+        expect(await repeat("eu-west-1")).toContain("no longer has the region us-east-1");
+        expect(readProfiles().get(NAME)?.region).toBe("eu-west-1");
+    });
+
+    test("keeps --idp unless a sign-in shows it needless, and general options at a new provider", async () => {
+        const idp = "arn:aws:iam::123456789012:saml-provider/Former";
+        const readFlags = () => parseProfileCommand(readProfiles().get(NAME)?.credential_process)?.flags;
+        await setUp("--role", ROLE, "--idp", idp);
+        await setUp("--role", ROLE, "--duration=2h");
+        expect(readFlags()?.idp).toBe(idp);
+        await setUp();
+        expect(readFlags()?.idp).toBeUndefined();
+        await setUp("--role", ROLE, "--idp", idp, "--askpass=ask", "--authenticator=1");
+        const oidc = { provider: "oidc", url: "https://127.0.0.1:1", "client-id": "aws", role: ROLE };
+        await run("setup", ...Object.entries(oidc).map(([name, value]) => `--${name}=${value}`));
+        expect(readFlags()).toEqual({ ...oidc, duration: "2h", cache: "file", askpass: "ask" });
+    });
+
+    test.each(["", "  output = text\n"])("swallows no indented header after %j", async (own) => {
+        const text = `[profile ${NAME}]\n${own}# next\n  [profile next]\n  region = us-east-2\n`;
+        writeFileSync(config, text);
+        await expect(setUp("--role", ROLE)).rejects.toThrow("Move that header");
+        expect(readConfig()).toBe(text);
+        await setUp("--role", ROLE, "--profile=last");
+        expect([...readProfiles().keys()]).toEqual([NAME, "next", "last"]);
+    });
+
+    test("goes on if a setting has swallowed the next header already", async () => {
+        writeFileSync(config, `[profile ${NAME}]\noutput = text\n  [profile next]\n`);
+        expect(await setUp("--role", ROLE)).toContain("added");
     });
 
     test("takes the roles of OIDC from a list, without a sign-in", async () => {
@@ -208,6 +262,27 @@ describe("a profile's name", () => {
         expect(await run("login", "--profile=chained", "--authenticator=1")).toContain("Signed in");
     });
 
+    test("comes from --profile, AWS_PROFILE or AWS_DEFAULT_PROFILE, in that order", async () => {
+        aws.setVariable("AWS_PROFILE", "");
+        await expect(run("logout")).rejects.toThrow('"default" does not exist');
+        aws.setVariable("AWS_DEFAULT_PROFILE", "third");
+        await expect(run("logout")).rejects.toThrow('"third" does not exist');
+        aws.setVariable("AWS_PROFILE", "second");
+        await expect(run("console")).rejects.toThrow('"second" does not exist');
+        await expect(run("login", "--profile=first")).rejects.toThrow('"first" does not exist');
+    });
+
+    test("signs in with a notice if other credentials will win", async () => {
+        await setUp("--role", ROLE);
+        const logIn = () => readNotices(() => run("login", "--profile", NAME));
+        aws.setVariable("AWS_ACCESS_KEY_ID", "HIDDEN");
+        expect(await logIn()).toMatch(/^portcullis: AWS_ACCESS_KEY_ID is set(?!.*HIDDEN)/);
+        aws.setVariable("AWS_ACCESS_KEY_ID", "");
+        expect(await logIn()).toBe("");
+        appendFileSync(config, "login_session = HIDDEN\n");
+        expect(await logIn()).toMatch(/also has login_session(?!.*HIDDEN)/);
+    });
+
     test("is not called signed in while keys override it", async () => {
         await setUp();
         await run("login", "--profile", NAME);
@@ -232,7 +307,14 @@ describe("console", () => {
     });
     const listLeftovers = () => readdirSync(scene.home).filter((name) => name.startsWith("portcullis"));
 
-    test("gives the opener a private file, which leads to AWS once", async () => {
+    test.each([
+        [{ AWS_REGION: "eu-west-1", AWS_DEFAULT_REGION: "eu-west-2" }, "eu-west-1"],
+        [{ AWS_REGION: undefined, AWS_DEFAULT_REGION: "eu-west-2" }, "eu-west-2"],
+        [{ AWS_REGION: undefined }, "us-east-2"],
+    ])("gives the opener a private file, which leads to AWS once: %j", async (variables, region) => {
+        await setUp("--role", ROLE, "--region=eu-west-3");
+        writeFileSync(config, readConfig().replace("region = eu-west-3", "region = us-east-2"));
+        for (const [name, value] of Object.entries(variables)) aws.setVariable(name, value);
         const [opener, log] = [join(scene.home, "opener"), join(scene.home, "opened")];
         writeFileSync(opener, `#!/bin/sh\necho "$@" > ${log}.new && mv ${log}.new ${log}\n`, { mode: 0o700 });
         aws.setVariable("BROWSER", opener);
@@ -248,7 +330,7 @@ describe("console", () => {
         const address = new URL((await fetch(local, { redirect: "manual" })).headers.get("location") ?? "");
         expect(Object.fromEntries(address.searchParams)).toEqual({
             Action: "login",
-            Destination: "https://console.aws.amazon.com/console/home?region=eu-west-3",
+            Destination: `https://console.aws.amazon.com/console/home?region=${region}`,
             SigninToken: TOKEN,
         });
         expect(Object.keys(JSON.parse(session) as object)).toEqual([
