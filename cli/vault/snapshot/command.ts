@@ -45,7 +45,7 @@ export function addBucketOptions(command: Command, isRequired = true): Command {
 /** Adds the options of the commands that run on a schedule. */
 function addJobOptions(command: Command): Command {
     return addBucketOptions(command).addOption(
-        envOption("--saved-by <name>", "name of this backup, if it changes machines or shares its folder"),
+        envOption("--saved-by <name>", "name of this backup, if it shares its folder"),
     );
 }
 

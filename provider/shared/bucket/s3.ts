@@ -33,10 +33,9 @@ export async function openS3(location: S3Location): Promise<ObjectStore> {
                 client.send(new sdk.PutObjectCommand({ ...params, ...condition }));
             await call<unknown>("PutObject", key, () => (overwrite ? send() : writeOnce(s3, key, send)));
         },
-        async *get(key, length) {
-            const Range = length === undefined ? undefined : `bytes=0-${length - 1}`;
+        async *get(key) {
             const { Body } = await call("GetObject", key, () =>
-                client.send(new sdk.GetObjectCommand({ Bucket, Key: key, Range })),
+                client.send(new sdk.GetObjectCommand({ Bucket, Key: key })),
             );
             try {
                 // In Node, the body is a byte stream.

@@ -23,8 +23,8 @@ export interface ObjectStore {
     upload(key: string): Upload;
     /** Writes a small object in one request. Fails if it exists, unless `overwrite` is set. */
     put(key: string, text: string, options?: { readonly overwrite?: boolean }): Promise<void>;
-    /** Streams an object's bytes, or only the first `length` of them. */
-    get(key: string, length?: number): AsyncIterable<Uint8Array>;
+    /** Streams an object's bytes. */
+    get(key: string): AsyncIterable<Uint8Array>;
     /** Returns the text of a small object, or undefined if it does not exist. */
     getText(key: string): Promise<string | undefined>;
     /** Lists every object whose key has the prefix. Throws rather than return an incomplete list. */

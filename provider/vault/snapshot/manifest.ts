@@ -15,7 +15,7 @@ const manifestSchema = z.object({
     cluster: z.string(),
     /** The cluster's id, as the server reports it. */
     clusterId: z.string().min(1),
-    /** The address that the save was given. Absent, like the next four, in the manifests of releases up to 0.6.0. */
+    /** The address that the save was given. Absent, like the next three, in the manifests of releases up to 0.6.0. */
     address: z.string().optional(),
     /** The name of the machine that ran the save. */
     host: z.string().optional(),
@@ -23,8 +23,6 @@ const manifestSchema = z.object({
     nodes: z.array(z.string()).optional(),
     /** The name of the backup, if it has one. */
     savedBy: z.string().optional(),
-    /** The `savedAt` of the server's last good snapshot before this one, or "" if it had none. Only the canary tells. */
-    previous: z.string().optional(),
     serverVersion: z.string(),
     /** The archive's size in bytes. */
     size: z.int().positive(),

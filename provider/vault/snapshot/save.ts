@@ -144,7 +144,6 @@ async function saveFromNode(
         host: hostname(),
         nodes: [...archive.nodes],
         savedBy: location.savedBy,
-        previous: written && (written.lastGood?.at ?? ""),
         serverVersion: health.version,
         size: archive.size,
         sha256: archive.sha256,

@@ -2,10 +2,8 @@
  * Finds the snapshots among a folder's objects. A complete snapshot is two objects: the archive, and a JSON manifest
  * that describes the archive and is written after it. A drill (test restore) adds a third, its receipt.
  */
-import { buffer } from "node:stream/consumers";
 import pLimit from "p-limit";
 import type { ObjectStore, StoredObject } from "../../../provider/shared/bucket/store";
-import { readNodes } from "../../../provider/vault/snapshot/archive/archive";
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
@@ -31,8 +29,6 @@ export interface Drill extends Pick<Receipt, "at"> {
 
 export interface StoredSnapshot extends SnapshotName, StoredObject {
     readonly manifest: Manifest;
-    /** The Raft nodes of the server that saved it. Undefined if only the archive has them, and could not be read. */
-    readonly nodes: readonly string[] | undefined;
     readonly drill: Drill | undefined;
     /** Whether the archive was written after its manifest. It was then copied, or changed. */
     readonly isRewritten: boolean;
@@ -55,7 +51,6 @@ export interface ReadObject extends StoredObject {
 }
 
 const PARALLEL_READS = 16;
-const ARCHIVE_START_BYTES = 16_384;
 
 /** Lists a folder, and reads its manifests and receipts. @throws StoreFailed rather than leave one out */
 export async function listSnapshots(store: ObjectStore, location: SnapshotLocation): Promise<Catalogue> {
@@ -67,21 +62,9 @@ export async function listSnapshots(store: ObjectStore, location: SnapshotLocati
         if (!isText || object.size > LIMITS.settings.bytes) return object;
         return { ...object, text: await store.getText(object.key) };
     };
-    // The manifests of releases up to 0.6.0 have no nodes, and a role may have no right to read archives.
-    const addNodes = async (snapshot: StoredSnapshot): Promise<StoredSnapshot> => ({
-        ...snapshot,
-        nodes:
-            snapshot.nodes ??
-            (await buffer(store.get(snapshot.key, ARCHIVE_START_BYTES)).then(readNodes, () => undefined)),
-    });
-    const catalogue = buildCatalogue(await readAll(listed, read), location);
-    return { ...catalogue, good: await readAll(catalogue.good, addNodes) };
-}
-
-/** After a failure, starts no further read. */
-function readAll<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
+    // After a failure, start no further read.
     const limit = pLimit(PARALLEL_READS);
-    return limit.map(items, read).finally(limit.clearQueue);
+    return buildCatalogue(await limit.map(listed, read).finally(limit.clearQueue), location);
 }
 
 /** Classifies a complete listing. Objects that are not the folder's snapshots, manifests or receipts are ignored. */
@@ -108,7 +91,6 @@ export function buildCatalogue(objects: readonly ReadObject[], location: Snapsho
                 ...name,
                 ...object,
                 manifest,
-                nodes: manifest.nodes,
                 isRewritten,
                 drill: findLastDrill(name.id, own, shared),
             });

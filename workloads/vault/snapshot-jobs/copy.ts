@@ -6,7 +6,7 @@ import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { parseManifest } from "../../../provider/vault/snapshot/manifest";
 import { manifestKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { lastSavedFirst, listSnapshots, type StoredSnapshot } from "./catalogue";
-import { groupByCluster, listActiveClusters, listOwn, selectDispensable } from "./clusters";
+import { groupByCluster, listActiveClusters } from "./clusters";
 import { selectExpired } from "./prune";
 import { writeReceipt } from "./receipt";
 import { requireNoNewerDamage, streamVerifiedSnapshot, verifySnapshot, type SnapshotRef } from "./verify";
@@ -34,8 +34,7 @@ export function selectForCopying(
     const copies = new Map(target.map((copy) => [copy.id, copy]));
     const both = new Map([...copies, ...source.map((original) => [original.id, original] as const)]);
     const clusters = groupByCluster([...both.values()]);
-    const expired = clusters.flatMap((cluster) => selectExpired(listOwn(cluster), keepLast));
-    const skipped = selectDispensable(clusters, expired);
+    const skipped = new Set(clusters.flatMap((cluster) => selectExpired(cluster, clusters, keepLast)));
     const selected = clusters.flatMap(({ snapshots }) => {
         const ownCopies = snapshots.flatMap(({ id }) => copies.get(id) ?? []);
         return snapshots.filter(

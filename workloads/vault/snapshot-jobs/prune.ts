@@ -1,7 +1,6 @@
 /** Deletes a Vault cluster's old snapshots from the bucket, each with its manifest and its drill's receipt. */
 import type { ObjectStore } from "../../../provider/shared/bucket/store";
-import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { invalidSettingError } from "../../../provider/vault/snapshot/errors";
+import { invalidSettingError, SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { manifestKey, receiptKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import {
     isKnownGood,
@@ -11,9 +10,7 @@ import {
     type Catalogue,
     type StoredSnapshot,
 } from "./catalogue";
-import { findClusterToPrune, groupByCluster, listOwn, selectDispensable } from "./clusters";
-
-const MAX_NAMES = 3;
+import * as series from "./clusters";
 
 export interface PruneSelection {
     /** The snapshots that stay, of every cluster. */
@@ -31,10 +28,7 @@ export interface PruneSelection {
  * choose any name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not
  * failed any, if possible one that was not written again.
  */
-export function selectExpired(
-    snapshots: readonly StoredSnapshot[],
-    keepLast: number,
-): readonly StoredSnapshot[] {
+function selectOld(snapshots: readonly StoredSnapshot[], keepLast: number): readonly StoredSnapshot[] {
     const newest = [newestFirst, newestNameFirst].flatMap((order) =>
         [...snapshots].sort(order).slice(0, keepLast),
     );
@@ -48,10 +42,26 @@ export function selectExpired(
     return snapshots.filter((snapshot) => !retained.has(snapshot));
 }
 
+/** Selects what a cluster no longer needs. Saves without a name never push out the newest of a backup that has one. */
+export function selectExpired(
+    cluster: series.Cluster,
+    clusters: readonly series.Cluster[],
+    keepLast: number,
+): readonly StoredSnapshot[] {
+    if (series.isMixed(cluster)) return [];
+    const named = cluster.snapshots.filter(({ manifest }) => manifest.savedBy !== undefined);
+    const old = new Set(selectOld(named, keepLast));
+    const kept = new Set([
+        ...named.filter((each) => !old.has(each)),
+        ...series.listWitnesses(cluster, clusters),
+    ]);
+    return selectOld(cluster.snapshots, keepLast).filter((snapshot) => !kept.has(snapshot));
+}
+
 /**
  * Selects what to delete of one cluster. An orphan is deleted only if it is older than the
  * newest `keepLast` snapshots, because a newer one may belong to a save that finished during the listing.
- * @throws PortcullisError `InvalidConfiguration`
+ * @throws SnapshotRefused if there are too many snapshots, which may be another's; PortcullisError `InvalidConfiguration`
  */
 export function selectForPruning(
     { good, orphans }: Catalogue,
@@ -65,21 +75,25 @@ export function selectForPruning(
             "Give a whole number, at least 1.",
         );
     }
-    const clusters = groupByCluster(good);
-    const { cluster, notice } = findClusterToPrune(clusters, savedBy);
-    const own = cluster === undefined ? [] : listOwn(cluster);
-    const dropped = selectDispensable(clusters, selectExpired(own, keepLast));
-    const oldestRetained = cluster && (good[keepLast - 1] ?? good.at(-1));
-    const isOwn = new Set(own);
-    const spared = clusters
-        .filter((each) => savedBy === undefined || each.savedBy === savedBy)
-        .flatMap(({ snapshots }) => snapshots.filter((snapshot) => !isOwn.has(snapshot)));
-    const reason = `Prune leaves ${joinNamesTruncated(
-        spared.map(({ id }) => id),
-        MAX_NAMES,
-    )}, which may be another server's: another job or a release up to 0.6.0 saved them, the nodes differ, or a restore came in between. If you need them no longer, delete their objects from the bucket.`;
+    const clusters = series.groupByCluster(good);
+    const own = series.listOwn(clusters, savedBy);
+    const [cluster] = own;
+    if (cluster === undefined || series.isAmbiguous(own)) {
+        const [reason, remedy] = cluster
+            ? [series.describeSeveral(own), series.NAME_REMEDY]
+            : [`${savedBy} has saved no snapshot here.`, "Save one with the same --saved-by first."];
+        const problem = `Nothing is pruned. ${reason}`;
+        if ((cluster ? own : clusters).some(({ snapshots }) => selectOld(snapshots, keepLast).length > 0))
+            throw new SnapshotRefused(problem, remedy);
+        return { keep: good, drop: [], orphans: [], notice: good[0] && `${problem} ${remedy}` };
+    }
+    const dropped = new Set(selectExpired(cluster, own, keepLast));
+    const oldestRetained = good[keepLast - 1] ?? good.at(-1);
+    const unnamed = cluster.savedBy ? clusters.filter((each) => each.savedBy === undefined) : [];
+    const spared = [...own.slice(1), ...unnamed.filter((each) => each.clusterId === cluster.clusterId)];
+    const notice = `Prune leaves what another cluster may have saved, up to ${series.describeClusters(spared)}. If you need those snapshots no longer, delete their objects from the bucket.`;
     return {
-        notice: notice ?? (spared.length === 0 ? undefined : reason),
+        notice: spared.length === 0 ? undefined : notice,
         keep: good.filter((snapshot) => !dropped.has(snapshot)),
         drop: good.filter((snapshot) => dropped.has(snapshot)),
         orphans: orphans.filter(
@@ -93,7 +107,7 @@ export function selectForPruning(
  *
  * Archives are deleted before their manifests. An interrupted prune then leaves only orphaned manifests, which the next
  * prune removes. The opposite order would leave large archives behind forever.
- * @throws StoreFailed, PortcullisError `InvalidConfiguration`
+ * @throws SnapshotRefused, StoreFailed, PortcullisError `InvalidConfiguration`
  */
 export async function pruneSnapshots(
     store: ObjectStore,

@@ -35,11 +35,10 @@ export async function findSnapshot(
     store: ObjectStore,
     location: SnapshotLocation,
     name: string,
-    now = new Date(),
 ): Promise<SnapshotRef> {
     if (name !== "latest") return readSnapshot(store, location, name);
     const catalogue = await listSnapshots(store, location);
-    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good), now), location);
+    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good)), location);
 }
 
 /**

@@ -14,7 +14,7 @@ import {
 import {
     findCurrentCluster,
     groupByCluster,
-    namesItsJob,
+    predatesNames,
     type CurrentCluster,
 } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { containerSchema, readJobSetting } from "../../../../workloads/vault/snapshot-jobs/job-settings";
@@ -126,7 +126,7 @@ function judgeFolder(catalogue: Catalogue, jobs: Jobs, check: Check, now: Date):
     try {
         const savedBy = jobs.saveJob.getSetting("SAVED_BY");
         // A job without a name was deployed by a release up to 0.6.0, and has saved none of the later manifests.
-        const own = catalogue.good.filter((snapshot) => savedBy !== "" || !namesItsJob(snapshot));
+        const own = catalogue.good.filter((snapshot) => savedBy !== "" || predatesNames(snapshot));
         const current = findCurrentCluster(groupByCluster(own), savedBy === "" ? undefined : savedBy);
         requireNoNewerDamage(catalogue, current.cluster);
         return check(jobs, current, now, catalogue);

@@ -1,13 +1,12 @@
 /** Verifies a Vault snapshot, a gzipped tar of four files ("members"), while it streams and in bounded memory. */
 import { createHash } from "node:crypto";
-import { constants, createGunzip, gunzipSync } from "node:zlib";
+import { createGunzip } from "node:zlib";
 import { extract, type Header } from "tar-stream";
 import { getSystemCode } from "../../../shared/error-code";
 import { toBlocks } from "./blocks";
 import {
     invalidArchiveError,
     isMemberName,
-    parseMeta,
     validateMembers,
     type Member,
     type MemberName,
@@ -162,18 +161,6 @@ export async function checkArchive(
         return await verifier.end();
     } finally {
         verifier.stop();
-    }
-}
-
-/** Reads the Raft nodes from the start of an archive, where servers put meta.json. A damaged one has none. */
-export function readNodes(start: Buffer): readonly string[] {
-    try {
-        const tar = gunzipSync(start, { finishFlush: constants.Z_SYNC_FLUSH });
-        // The header has the member's size here, in octal.
-        const size = Number.parseInt(tar.toString("latin1", 124, 136), 8);
-        return parseMeta(tar.subarray(TAR_BLOCK_BYTES, TAR_BLOCK_BYTES + size)).nodes;
-    } catch {
-        return [];
     }
 }
 

@@ -77,7 +77,7 @@ export function validateMembers(members: ReadonlyMap<MemberName, Member>): Snaps
     return { ...meta, sealKey: findSealKeyId(sealed.content), sealedSums: sealed.content.toString("base64") };
 }
 
-export function parseMeta(content: Buffer): Omit<SnapshotMeta, "sealedSums"> {
+function parseMeta(content: Buffer): Omit<SnapshotMeta, "sealedSums"> {
     const parsed = metaSchema.safeParse(tryParseJson(content.toString("utf8")));
     if (!parsed.success) throw invalidArchiveError("The archive's meta.json is not from a Raft snapshot.");
     const { Index, Term, Size, Configuration } = parsed.data;

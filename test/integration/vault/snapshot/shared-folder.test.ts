@@ -6,7 +6,6 @@ import { after, before, describe, it } from "mocha";
 import { z } from "zod";
 import { openS3 } from "../../../../provider/shared/bucket/s3";
 import type { ObjectStore } from "../../../../provider/shared/bucket/store";
-import { manifestKey } from "../../../../provider/vault/snapshot/names";
 import { CREDENTIALS, REGION } from "../../../../tools/services/aws/moto-calls";
 import { findOpenBao, findVault } from "../../../../tools/services/vault/programs";
 import { renderKmsSeal } from "../../../../tools/services/vault/seals";
@@ -161,31 +160,26 @@ for (const [product, find] of Object.entries({ OpenBao: findOpenBao, Vault: find
             assert.equal(restored.code, 0, restored.err);
             const clone = await save({ ...staging, role: production.role });
             assert.equal(clone.clusterId, original?.clusterId);
-            for (const line of ["prune --keep-last 1", "prune --keep-last 1 --saved-by staging"])
-                assert.match((await run(line)).out, /"deleted":\[\]/);
+            assert.match((await run("prune --keep-last 1 --saved-by staging")).out, /"deleted":\[\]/);
+            const { code, err } = await run("prune --keep-last 1");
+            assert.equal(code, 1);
+            assert.match(err, /Nothing is pruned.*--saved-by/);
         });
 
-        it("tells the two apart by their archives, if release 0.6.0 saved both", async () => {
+        it("notices that the two save by turns without a name, and prunes once they have one", async () => {
             const clone = { ...staging, role: production.role };
-            const PORTCULLIS_SNAPSHOT_PREFIX = "old/";
-            const ids: string[] = [];
-            for (const server of [production, production, clone, clone, clone]) {
-                const { out } = await run("save", server, { PORTCULLIS_SNAPSHOT_PREFIX });
-                ids.push(savedSchema.parse(JSON.parse(out)).manifest.id);
+            const inOwnFolder = (line: string, server?: Server) => run(`${line} --prefix unnamed/`, server);
+            for (const server of [production, clone, production]) await inOwnFolder("save", server);
+            for (const line of ["prune --keep-last 1", "restore latest --confirm main"]) {
+                const { code, err } = await inOwnFolder(line, production);
+                assert.equal(code, 1);
+                assert.match(err, /Two servers with one id/);
             }
-            const newFields = new Set(["address", "host", "nodes", "previous"]);
-            for (const id of ids.slice(0, -1)) {
-                const key = manifestKey({ ...LOCATION, prefix: PORTCULLIS_SNAPSHOT_PREFIX }, id);
-                const old: unknown = JSON.parse((await store.getText(key)) ?? "", (name, value: unknown) =>
-                    newFields.has(name) ? undefined : value,
-                );
-                await store.put(key, JSON.stringify(old), { overwrite: true });
-            }
-            const { code, err } = await run("prune --keep-last 1 --prefix old/");
+            const ids = await listIds("list --prefix unnamed/");
+            await inOwnFolder("save --saved-by staging", clone);
+            const { code, err } = await inOwnFolder("prune --keep-last 1 --saved-by staging");
             assert.equal(code, 0, err);
-            assert.deepEqual(await listIds("list --prefix old/"), ids);
-            const restore = await run("restore latest --confirm main --prefix old/", production);
-            assert.match(restore.err, new RegExp(`2 clusters.*${ids[4]} of .*${ids[1]} of `, "s"));
+            assert.deepEqual((await listIds("list --prefix unnamed/")).slice(0, 3), ids);
         });
     });
 }

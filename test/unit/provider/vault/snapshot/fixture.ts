@@ -59,7 +59,7 @@ function encodeField(number: number, value: string | Buffer): Buffer {
 /** Builds an archive with these storage entries, each below 16 KiB. */
 export function buildArchive(
     entries: Readonly<Record<string, string>> = {},
-    { sealKey = SEAL_KEY, index = 42, nodes = ["own@own:8201"] } = {},
+    { sealKey = SEAL_KEY, index = 42 } = {},
 ): Promise<Buffer> {
     const state = Buffer.concat(
         Object.entries({ "core/cluster/local/info": "own", ...entries }).map(([key, value]) =>
@@ -67,9 +67,7 @@ export function buildArchive(
         ),
     );
     const sealed = { name: "SHA256SUMS.sealed", content: encodeField(5, encodeField(3, sealKey)) };
-    const Servers = nodes.map((node) => ({ ID: node.split("@")[0], Address: node.split("@")[1] }));
-    const meta = { Configuration: { Servers } };
-    return madeArchive({ state, index, meta, change: (members) => [...members.slice(0, -1), sealed] });
+    return madeArchive({ state, index, change: (members) => [...members.slice(0, -1), sealed] });
 }
 
 export class MemoryStore implements ObjectStore {
@@ -110,8 +108,7 @@ export class MemoryStore implements ObjectStore {
     }
 
     put = (key: string, text: string) => Promise.resolve(void this.objects.set(key, Buffer.from(text)));
-    get = (key: string, length?: number) =>
-        inChunks(this.objects.get(key)?.subarray(0, length) ?? Buffer.of(), [100]);
+    get = (key: string) => inChunks(this.objects.get(key) ?? Buffer.of(), [100]);
     getText = (key: string) => Promise.resolve(this.objects.get(key)?.toString());
     close = () => undefined;
 

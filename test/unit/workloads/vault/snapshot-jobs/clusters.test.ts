@@ -1,52 +1,34 @@
 /** Tests that nothing done for one cluster prunes, hides or stands in for another's snapshots in the same folder. */
 import { describe, expect, test } from "@jest/globals";
-import * as fc from "fast-check";
-import { listSnapshots } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
-import { groupByCluster } from "../../../../../workloads/vault/snapshot-jobs/clusters";
 import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
 import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vault/snapshot-jobs/verify";
 import { buildArchive, LOCATION, MemoryStore } from "../../../provider/vault/snapshot/fixture";
 import { fillFolder, idOf, listDays, PROD, recordDrill, STAGING } from "./folder";
 
-const CLONE = { ...STAGING, server: "clone", clusterId: "prod", restoredFrom: "prod" };
-/** Capitals are saved by a VaultBackup. */
+const CLONE = { ...STAGING, clusterId: "prod" };
+/** Capitals are saved by a backup with a name. */
 const ORIGINS = {
     p: PROD,
     s: STAGING,
     P: { ...PROD, savedBy: "prod" },
     S: { ...STAGING, savedBy: "staging" },
     // A new cluster in production's place.
-    n: { ...PROD, server: "new", clusterId: "new" },
-    N: { ...PROD, server: "new", clusterId: "new", savedBy: "prod" },
-    // Staging, restored from production's snapshot.
+    n: { ...PROD, clusterId: "new" },
+    N: { ...PROD, clusterId: "new", savedBy: "prod" },
+    // A server that was restored from production's snapshot, and one with the names of its nodes too.
     c: CLONE,
-    R: { ...CLONE, savedBy: "staging" },
-    // Restored from a snapshot that was taken by hand after production's of the second day.
-    h: { ...CLONE, address: PROD.address, previous: "2026-01-02T00:00:00.000Z" },
-    // Such a server with the names of production's nodes, which looks like production through a tunnel.
-    j: { ...PROD, address: STAGING.address },
+    C: { ...CLONE, savedBy: "staging" },
     J: { ...PROD, savedBy: "staging" },
-    // The same at production's address too, as in a second installation of one chart. Another machine saves it.
+    // Production from another machine, through a tunnel, and with new nodes.
     i: { ...PROD, host: "elsewhere" },
-    // Staging in another Kubernetes cluster: with production's address, and then with its nodes' names too.
-    a: { ...CLONE, address: PROD.address },
-    w: { ...CLONE, address: PROD.address, nodes: PROD.nodes },
-    C: { ...CLONE, address: PROD.address, nodes: PROD.nodes, savedBy: "staging" },
-    // Such servers without a canary. The second has had fewer elections.
-    b: { clusterId: "prod", address: PROD.address, nodes: STAGING.nodes },
-    e: { clusterId: "prod", address: PROD.address, nodes: PROD.nodes, term: 2 },
-    // Production through a tunnel, and with new nodes.
     t: { ...PROD, address: "https://127.0.0.1:8200" },
     m: { ...PROD, nodes: ["2@p", "3@p"] },
     u: { ...PROD, nodes: ["3@p"] },
     U: { ...PROD, nodes: ["3@p"], savedBy: "prod" },
-    // The restored server through the same tunnel.
-    v: { ...CLONE, address: "https://127.0.0.1:8200" },
-    // As release 0.6.0 and earlier saved production, staging and the restored server.
+    // As release 0.6.0 and earlier saved production and staging.
     o: { ...PROD, isOld: true },
     z: { ...STAGING, isOld: true },
-    k: { ...CLONE, isOld: true },
 };
 const fill = (history: string) => fillFolder(history, ORIGINS);
 
@@ -62,107 +44,86 @@ describe("prune", () => {
     test.each<[string, string, string | undefined, number[]]>([
         ["all of a cluster whose saves have stopped", "PPSSS", "staging", [1, 2, 5]],
         ["all of a replaced cluster", "ppnn", undefined, [1, 2, 4]],
-        ["all of a cluster that was replaced for a while", "PNNP", "prod", [2, 3, 4]],
+        ["all of a cluster that was replaced for a while", "PNNP", "prod", [1, 2, 3, 4]],
         ["all of another backup", "PSPSPS", "staging", [1, 3, 5, 6]],
-        ["all of other backups before its first save", "PPP", "staging", [1, 2, 3]],
-        ["all old manifests before its first save", "ooo", "staging", [1, 2, 3]],
         ["the original's, beside a cluster that was restored from it", "PCPC", "staging", [1, 3, 4]],
-        ["the original's, although an old manifest has the id of both", "oPCoC", "staging", [1, 2, 4, 5]],
-        ["all of a restored cluster that an old release saves", "PkkP", "prod", [2, 3, 4]],
-        [
-            "the original's, if an old release saved the restored server last",
-            "ookkcc",
-            undefined,
-            [1, 2, 3, 4, 6],
-        ],
-        ["the original's, if an old release saved both by turns", "okokR", "staging", [1, 2, 3, 4, 5]],
-        ["old manifests of other nodes, although it names their last", "oouu", undefined, [1, 2, 3, 4]],
-        ["the original's, beside a restored server at the same address", "ppaa", undefined, [1, 2, 4]],
-        ["the original's, beside one that was restored from a later backup", "pphaa", undefined, [1, 2, 5]],
-        ["the original's, beside such a twin at another address", "ppjj", undefined, [1, 2, 3, 4]],
-        ["the original's, beside such a twin at its own address", "ppii", undefined, [1, 2, 3, 4]],
-        ["the original's old manifests, beside such a twin", "ooii", undefined, [1, 2, 4]],
-        ["what somebody saved by hand in between, and the link to it", "ppptppp", undefined, [3, 4, 5, 7]],
-        ["the original's, beside such a twin with a name", "ppJJ", "staging", [1, 2, 4]],
-        ["the original's old manifests, beside such a twin with a name", "ooJJ", "staging", [1, 2, 4]],
-        ["its own newest, although such a twin has saved since", "PPjj", "prod", [2, 3, 4]],
-        ["old manifests, which do not say whose they are", "ooo", undefined, [1, 2, 3]],
-        ["the original's, beside one that has no canary either", "ppbb", undefined, [1, 2, 4]],
-        ["the original's, beside one that has its nodes' names too", "ppwww", undefined, [1, 2, 3, 5]],
-        ["the original's, beside one that only its Raft term gives away", "ppee", undefined, [1, 2, 4]],
-        ["all old manifests, under a name", "oozzSS", "staging", [1, 2, 3, 4, 6]],
-        ["the original's old manifests, if the restored server saves first", "ooRR", "staging", [1, 2, 4]],
-        ["the restored server's, if that saves first", "ooRPP", "prod", [1, 2, 3, 5]],
-        ["the original's, beside a restored server behind the same tunnel", "ttvv", undefined, [1, 2, 4]],
-        ["only the newest of one job, while its nodes are replaced", "ppmmuu", undefined, [6]],
+        ["the original's, beside such a twin with its nodes' names", "PPJJ", "staging", [1, 2, 4]],
+        ["what has no name, if two backups have its id", "oPpCC", "staging", [1, 2, 3, 5]],
+        ["the original's without a name, and what shows it", "pCpCCC", "staging", [1, 2, 3, 6]],
+        ["its own newest, and all that others have saved since", "PPcc", "prod", [2, 3, 4]],
+        ["a backup's newest, although it is pruned without its name", "PPcc", undefined, [2, 4]],
+        ["another cluster's old manifests", "oozzSS", "staging", [1, 2, 6]],
+        ["what shows that it was there before its stand-in", "pppnpp", undefined, [3, 4, 6]],
+        ["what shows that it took another's address", "nnpptt", undefined, [1, 2, 4, 6]],
+        ["only the newest, while the nodes are replaced", "ppmmuu", undefined, [6]],
+        ["only the newest, after all were replaced at once", "ppuu", undefined, [4]],
+        ["only the newest, whatever the machine and the address", "ptpipi", undefined, [6]],
+        ["only the newest, after an upgrade from 0.6.0", "ooUU", "prod", [4]],
+        ["only the newest, after a save by hand", "PtP", "prod", [3]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
-        await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
+        // The second prune has only what the first has left to go by.
+        for (const _ of [1, 2]) await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         expect(await listDays(store)).toEqual(days);
     });
 
-    test.each(["pspsps", "ppsss", "ppcc", "papa", "ppwpw", "okok", "ozoz", "PSPS"])(
-        "without a name, deletes nothing after %s, and says why",
+    test.each(["pspsps", "ppsss", "pcp", "pnpn", "ozoz", "PSPS", "PPss"])(
+        "without a name, fails after %s, and works once the backup has saved under one",
         async (history) => {
-            const { drop, notice } = await pruneSnapshots(await fill(history), LOCATION, 1);
-            expect([drop, notice]).toEqual([[], expect.stringContaining("--saved-by")]);
+            const store = await fill(history);
+            await expect(pruneSnapshots(store, LOCATION, 1)).rejects.toThrow(
+                /Nothing is pruned.*--saved-by/s,
+            );
+            const named = { ...LOCATION, savedBy: "mine" };
+            await expect(pruneSnapshots(store, named, 1)).rejects.toThrow("mine has saved no snapshot");
+            expect(await listDays(store)).toHaveLength(history.length);
+            for (const day of [20, 21, 22])
+                store.addSnapshot(await buildArchive(), day, { ...PROD, savedBy: "mine" });
+            await pruneSnapshots(store, named, 1);
+            expect((await listDays(store)).filter((day) => day > 20)).toEqual([22]);
         },
     );
+
+    test("works again once the other cluster's snapshots are deleted", async () => {
+        const store = await fill("ppcp");
+        await expect(pruneSnapshots(store, LOCATION, 1)).rejects.toThrow(/Two servers.*https:..staging/);
+        await store.delete([`vault/${idOf(3)}.snap`, `vault/${idOf(3)}.snap.json`]);
+        await pruneSnapshots(store, LOCATION, 1);
+        expect(await listDays(store)).toEqual([4]);
+    });
+
+    test.each<[string, string | undefined, string | undefined]>([
+        ["", "prod", undefined],
+        ["ps", undefined, "Nothing is pruned"],
+        ["S", "prod", "Nothing is pruned"],
+        ["pn", undefined, idOf(1)],
+        ["PcP", "prod", idOf(2)],
+        ["PS", "prod", undefined],
+    ])("has nothing to delete after %j for %s, and warns: %s", async (history, savedBy, text) => {
+        const { drop, notice } = await pruneSnapshots(await fill(history), { ...LOCATION, savedBy }, 1);
+        expect([drop, notice]).toEqual([[], text && expect.stringContaining(text)]);
+    });
 
     test("keeps each backup's own number", async () => {
         const store = await fill("pspsPSPS");
         await pruneSnapshots(store, { ...LOCATION, savedBy: "staging" }, 1);
         await pruneSnapshots(store, { ...LOCATION, savedBy: "prod" }, 3);
-        expect(await listDays(store)).toEqual([1, 2, 3, 4, 5, 7, 8]);
+        expect(await listDays(store)).toEqual([3, 5, 7, 8]);
     });
 
-    test("does not split a cluster in two, of which one would stay for ever", async () => {
-        const store = await fill("pppmuuu");
-        await recordDrill(store, 1, "passed");
-        await pruneSnapshots(store, LOCATION, 1);
-        expect(await listDays(store)).toEqual([1, 4, 7]);
-        await recordDrill(store, 7, "passed");
-        await pruneSnapshots(store, LOCATION, 1);
-        expect(await listDays(store)).toEqual([7]);
-    });
-
-    test("leaves every snapshot in its cluster, whatever the history", async () => {
-        const listClusters = async (store: MemoryStore, days?: readonly number[]) =>
-            groupByCluster((await listSnapshots(store, LOCATION)).good).map(({ snapshots }) =>
-                snapshots
-                    .map(({ savedAt }) => savedAt.getUTCDate())
-                    .filter((day) => days?.includes(day) ?? true),
-            );
-        const histories = fc.array(fc.constantFrom("p", "m", "u", "w"), { minLength: 5, maxLength: 9 });
-        await fc.assert(
-            fc.property(histories, async (letters) => {
-                const [whole, store] = [
-                    await fill(`pp${letters.join("")}`),
-                    await fill(`pp${letters.join("")}`),
-                ];
-                await recordDrill(store, 1 + (letters.length % 4), "passed");
-                await pruneSnapshots(store, LOCATION, 1);
-                expect(await listClusters(store)).toEqual(await listClusters(whole, await listDays(store)));
-            }),
-            { numRuns: 150 },
-        );
-    });
-
-    test("keeps old manifests whose archives it cannot read, names them, and still restores", async () => {
-        const store = await fill("oopp");
-        store.get = async function* () {
-            yield await Promise.reject(new Error("denied"));
-        };
-        const { notice } = await pruneSnapshots(store, LOCATION, 1);
-        expect(notice).toContain(`${idOf(2)} and ${idOf(1)}`);
-        expect(await listDays(store)).toEqual([1, 2, 3, 4]);
-        expect((await findSnapshot(store, LOCATION, "latest")).manifest.id).toBe(idOf(4));
-    });
-
-    test("does not take a damaged archive for a link between two clusters", async () => {
-        const store = await fill("ookkc");
-        store.objects.get(`vault/${idOf(3)}.snap`)?.fill(0);
-        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow("2 clusters");
+    test.each<[string, number[], boolean]>([
+        ["two servers with the same nodes", [500, 100, 510, 110], true],
+        ["two rebuilds from older snapshots", [500, 100, 600, 550], false],
+        ["a second rebuild from an even older one", [500, 300, 310, 100], false],
+    ])("takes the Raft indexes of %s for what they are", async (_title, indexes, isRefused) => {
+        const store = new MemoryStore();
+        for (const [at, index] of indexes.entries()) {
+            const id = idOf(at + 1).replace("-42", `-${index}`);
+            store.addSnapshot(await buildArchive(), at + 1, { ...PROD, id, index });
+        }
+        const outcome = await pruneSnapshots(store, LOCATION, 1).then(() => "pruned", String);
+        expect(outcome).toContain(isRefused ? "Two servers" : "pruned");
+        expect(await listDays(store)).toHaveLength(isRefused ? 4 : 1);
     });
 
     test.each<[string, Record<number, "passed" | "failed">, number[]]>([
@@ -226,7 +187,7 @@ describe("prune", () => {
 });
 
 describe("latest", () => {
-    test.each(["ps", "pn", "PN", "pc", "PR", "oz", "tv", "pa", "pu", "ok", "pj", "pi", "pJ", "Pi", "pt"])(
+    test.each(["ps", "pn", "PN", "PC", "PJ", "Pn", "oz"])(
         "is refused for a restore after %s",
         async (history) => {
             const store = await fill(history);
@@ -237,45 +198,21 @@ describe("latest", () => {
         },
     );
 
-    test.each(["oop", "PtP", "ptp", "pmu", "ooU"])(
+    test.each(["oop", "PtP", "PPt", "ptp", "pmu", "ppu", "ppi", "ooU", "pnp", "PNP"])(
         "is the one cluster's newest after %s",
         async (history) => {
             expect((await findSnapshot(await fill(history), LOCATION, "latest")).manifest.id).toBe(idOf(3));
         },
     );
 
-    test.each(["ooi", "ooJ", "ooU"])(
-        "waits after %s until the job of 0.6.0 has missed a turn",
+    test.each(["pcp", "PcP", "psp", "PSP", "pnpnp", "PNPNP", "ppnn"])(
+        "is refused after %s",
         async (history) => {
-            const store = await fill(history);
-            const findAt = (time: string) => findSnapshot(store, LOCATION, "latest", new Date(time));
-            await expect(findAt("2026-01-03T11:00:00Z")).rejects.toThrow(
-                `${idOf(2)} with a release up to 0.6.0`,
+            await expect(findSnapshot(await fill(history), LOCATION, "latest")).rejects.toThrow(
+                "Name the snapshot",
             );
-            expect((await findAt("2026-01-03T13:00:00Z")).manifest.id).toBe(idOf(3));
         },
     );
-
-    test("does not wait for a job of 0.6.0 that saved the newest, and is refused if it saves again", async () => {
-        const now = new Date("2026-01-02T01:00:00Z");
-        expect((await findSnapshot(await fill("oo"), LOCATION, "latest", now)).manifest.id).toBe(idOf(2));
-        await expect(findSnapshot(await fill("ooio"), LOCATION, "latest")).rejects.toThrow("2 clusters");
-    });
-
-    test("is the newest after a restore in place, but not if both servers go on saving", async () => {
-        expect((await findSnapshot(await fill("ppww"), LOCATION, "latest")).manifest.id).toBe(idOf(4));
-        await expect(findSnapshot(await fill("ppwpw"), LOCATION, "latest")).rejects.toThrow("2 clusters");
-    });
-
-    test("is refused after a twin was restored again from the original's later backup", async () => {
-        await expect(
-            findSnapshot(
-                await fillFolder("ipi", { ...ORIGINS, p: { ...PROD, previous: "" } }),
-                LOCATION,
-                "latest",
-            ),
-        ).rejects.toThrow("2 clusters");
-    });
 
     test("is the later of two overlapping saves, although the earlier one ended last", async () => {
         const store = new MemoryStore();
@@ -299,6 +236,7 @@ describe("latest", () => {
 
     test.each<[string, string | undefined, number, number]>([
         ["PSS", "prod", 1, 0],
+        ["ooo", "prod", 3, 0],
         ["PCC", "prod", 1, 0],
         ["oSS", "prod", 1, 0],
         ["Pii", "prod", 1, 0],
@@ -310,12 +248,9 @@ describe("latest", () => {
         expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
     });
 
-    test.each(["ps", "pc", "PC", "oz", "oos", "pnpn", "ppii", "ppjj"])(
-        "to check is refused after %s",
-        async (history) => {
-            await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
-        },
-    );
+    test.each(["ps", "PC", "oz", "oos", "pnpn"])("to check is refused after %s", async (history) => {
+        await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
+    });
 
     test.each(["SS", "ss"])("to check is never another backup's, after %s", async (history) => {
         await expect(findToCheck(await fill(history), "prod")).rejects.toThrow("that prod saved");
@@ -341,14 +276,19 @@ describe("the copy", () => {
         expect(await listDays(target)).toEqual([2, 6]);
     });
 
-    test.each(["ppii", "ppjj", "ppJJ"])(
-        "gets the original's newest beside a twin's, after %s",
-        async (history) => {
-            const target = new MemoryStore();
-            await copy(await fill(history), target, 1);
-            expect(await listDays(target)).toEqual([2, 4]);
-        },
-    );
+    test.each(["PPJJ", "PPCC"])("gets the original's newest beside a twin's, after %s", async (history) => {
+        const target = new MemoryStore();
+        await copy(await fill(history), target, 1);
+        expect(await listDays(target)).toEqual([2, 4]);
+    });
+
+    test("gets all of two servers that it cannot tell apart, and what shows a stand-in", async () => {
+        const [mixed, target] = [new MemoryStore(), new MemoryStore()];
+        await expect(copy(await fill("ppcpc"), mixed, 1)).rejects.toThrow("Nothing is pruned");
+        expect(await listDays(mixed)).toEqual([1, 2, 3, 4, 5]);
+        await copy(await fill("ppnpp"), target, 1);
+        expect((await findSnapshot(target, LOCATION, "latest")).manifest.id).toBe(idOf(5));
+    });
 
     test("gets a snapshot that is older than another cluster's copy", async () => {
         const [source, target] = [await fill("ps"), await fill("ps")];

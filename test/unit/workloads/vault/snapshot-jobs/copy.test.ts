@@ -18,7 +18,6 @@ const toSnapshots = (ids: string, written: Record<string, string> = {}): StoredS
             size: 1,
             ...times,
             manifest,
-            nodes: [],
             drill: undefined,
             isRewritten: false,
         };
