@@ -62,8 +62,9 @@ describe("prune", () => {
         ["only the newest, after a save by hand", "PtP", "prod", [3]],
     ])("keeps %s", async (_title, history, savedBy, days) => {
         const store = await fill(history);
+        await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         // The second prune has only what the first has left to go by.
-        for (const _ of [1, 2]) await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
+        await pruneSnapshots(store, { ...LOCATION, savedBy }, 1);
         expect(await listDays(store)).toEqual(days);
     });
 
