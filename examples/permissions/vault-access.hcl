@@ -9,13 +9,13 @@ path "sys/auth" { capabilities = ["read"] }
 # For each cluster in `workloads`.
 path "sys/auth/jwt-apps"             { capabilities = ["create", "read", "update", "delete", "sudo"] }
 path "sys/mounts/auth/jwt-apps"      { capabilities = ["read"] }
-path "sys/mounts/auth/jwt-apps/tune" { capabilities = ["read", "update"] }
+path "sys/mounts/auth/jwt-apps/tune" { capabilities = ["read", "update", "sudo"] }
 path "auth/jwt-apps/*"               { capabilities = ["create", "read", "update", "delete", "list"] }
 
 # Only with `oidc` and `groups`.
 path "sys/auth/oidc"             { capabilities = ["create", "read", "update", "delete", "sudo"] }
 path "sys/mounts/auth/oidc"      { capabilities = ["read"] }
-path "sys/mounts/auth/oidc/tune" { capabilities = ["read", "update"] }
+path "sys/mounts/auth/oidc/tune" { capabilities = ["read", "update", "sudo"] }
 path "auth/oidc/*"               { capabilities = ["create", "read", "update", "delete", "list"] }
 path "identity/group"            { capabilities = ["create", "update"] }
 path "identity/group/id/*"       { capabilities = ["read", "update", "delete"] }

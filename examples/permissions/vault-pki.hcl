@@ -22,7 +22,7 @@ path "portcullis-canary/*"               { capabilities = ["read", "list"] }
 # Only with AppRoles.
 path "sys/auth/approle"             { capabilities = ["create", "read", "update", "delete", "sudo"] }
 path "sys/mounts/auth/approle"      { capabilities = ["read"] }
-path "sys/mounts/auth/approle/tune" { capabilities = ["read", "update"] }
+path "sys/mounts/auth/approle/tune" { capabilities = ["read", "update", "sudo"] }
 path "auth/approle/*"               { capabilities = ["create", "read", "update", "delete", "list"] }
 
 # To see which secret id signed in last, before an older one is destroyed. It changes nothing.
