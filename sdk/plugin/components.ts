@@ -5,6 +5,7 @@ import type { ConstructRequest, ConstructResponse } from "@pulumi/pulumi/proto/p
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { buildRunMetadata } from "../../provider/engine/classes/root-resource";
 import { grpc } from "./protocol";
 import { containsOutput } from "./values";
 
@@ -27,7 +28,7 @@ export function createComponentHandlers(
             hostClient ??= startHost(engineAddress);
             hostClient.then(
                 (client) => {
-                    client.construct(request, (error, response) => {
+                    client.construct(request, buildRunMetadata(), (error, response) => {
                         if (error === null) callback(null, response);
                         else if (error.code === grpc.status.UNAVAILABLE) callback(HOST_EXITED_ERROR);
                         else callback({ code: error.code, metadata: error.metadata, details: error.details });

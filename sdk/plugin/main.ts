@@ -6,6 +6,7 @@ import * as messages from "@pulumi/pulumi/proto/provider_pb";
 import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import type { ResourceProvider } from "../../provider/engine/serve";
 import { cancelWaits, exitWithEngine, provider } from "../serving";
+import { checkRunToken } from "./run-token";
 import { unaryHandler } from "./responses";
 import { createComponentHandlers } from "./components";
 import { createConfiguration } from "./configuration";
@@ -70,6 +71,7 @@ const server = new grpc.Server({
     "grpc.enable_channelz": 0,
     "grpc.max_receive_message_length": MAX_MESSAGE_BYTES,
     "grpc.max_send_message_length": MAX_MESSAGE_BYTES,
+    interceptors: process.env.PULUMI_GRPC_AUTH === "require" ? [checkRunToken] : [],
 });
 server.addService(ResourceProviderService, handlers);
 server.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), (error, port) => {

@@ -46,6 +46,14 @@ export async function sendLog(address: string | undefined, entry: LogEntry): Pro
     });
 }
 
+/** Returns the metadata with the run's token, by which Pulumi authenticates gRPC calls from 3.283 on. */
+export function buildRunMetadata(): Grpc.Metadata {
+    const metadata = new (loadProtocol().Metadata)();
+    const token = process.env.PULUMI_RPC_TOKEN;
+    if (token) metadata.set("authorization", `Bearer ${token}`);
+    return metadata;
+}
+
 async function callEngine<Request, Response>(
     address: string | undefined,
     { path, requestSerialize, responseDeserialize }: Grpc.MethodDefinition<Request, Response>,
@@ -56,11 +64,18 @@ async function callEngine<Request, Response>(
     // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
     const engine = new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
     return new Promise((resolve, reject) => {
-        engine.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, (error, response) => {
-            engine.close();
-            if (error) reject(error);
-            else resolve(response);
-        });
+        engine.makeUnaryRequest(
+            path,
+            requestSerialize,
+            responseDeserialize,
+            request,
+            buildRunMetadata(),
+            (error, response) => {
+                engine.close();
+                if (error) reject(error);
+                else resolve(response);
+            },
+        );
     });
 }
 
@@ -77,7 +92,13 @@ function explainFailure(error: unknown): undefined {
 function loadProtocol() {
     const load = createRequire(createRequire(__filename).resolve("@pulumi/pulumi/package.json"));
     // `require` returns `any`, so cast each module to its declared types.
-    const { Client, credentials } = load("@grpc/grpc-js") as typeof Grpc;
+    const { Client, credentials, Metadata } = load("@grpc/grpc-js") as typeof Grpc;
     const { EngineService } = load("./proto/engine_grpc_pb") as typeof Services;
-    return { Client, credentials, EngineService, ...(load("./proto/engine_pb") as typeof Messages) };
+    return {
+        Client,
+        credentials,
+        Metadata,
+        EngineService,
+        ...(load("./proto/engine_pb") as typeof Messages),
+    };
 }

@@ -5,9 +5,13 @@ import { EngineClient, EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb
 import * as messages from "@pulumi/pulumi/proto/engine_pb";
 import type { handleUnaryCall, Server } from "@grpc/grpc-js";
 import { loadFromSdk } from "../../../../../provider/engine/classes/internals";
-import { readRunningStack, setRootResource } from "../../../../../provider/engine/classes/root-resource";
+import {
+    readRunningStack,
+    sendLog,
+    setRootResource,
+} from "../../../../../provider/engine/classes/root-resource";
 import { outscale } from "../../../../../sdk";
-import { grpc } from "../../../../../sdk/plugin/protocol";
+import { Empty, grpc } from "../../../../../sdk/plugin/protocol";
 import { preview } from "../../../../../sdk/testing";
 import { useEnvironment } from "../../../cleanup";
 import { hideMocks } from "../../../components/shared/hide-mocks";
@@ -18,18 +22,26 @@ const { getStore } = loadFromSdk("./runtime/state") as { getStore: () => { setti
 const setVariable = useEnvironment();
 let server: Server;
 let address: string;
+let authorizations: unknown[];
 
 beforeEach(async () => {
     let root = "";
-    const get: handleUnaryCall<unknown, unknown> = (_call, reply) => {
+    authorizations = [];
+    const log: handleUnaryCall<unknown, unknown> = ({ metadata }, reply) => {
+        authorizations.push(...metadata.get("authorization"));
+        reply(null, new Empty());
+    };
+    const get: handleUnaryCall<unknown, unknown> = ({ metadata }, reply) => {
+        authorizations.push(...metadata.get("authorization"));
         reply(null, new messages.GetRootResourceResponse().setUrn(root));
     };
-    const set: handleUnaryCall<messages.SetRootResourceRequest, unknown> = ({ request }, reply) => {
+    const set: handleUnaryCall<messages.SetRootResourceRequest, unknown> = ({ request, metadata }, reply) => {
+        authorizations.push(...metadata.get("authorization"));
         root = request.getUrn();
         reply(null, new messages.SetRootResourceResponse());
     };
     server = new grpc.Server();
-    server.addService(EngineService, { getRootResource: get, setRootResource: set });
+    server.addService(EngineService, { getRootResource: get, setRootResource: set, log });
     const bind = promisify(server.bindAsync.bind(server));
     address = `127.0.0.1:${await bind("127.0.0.1:0", grpc.ServerCredentials.createInsecure())}`;
 });
@@ -41,6 +53,17 @@ test("no program runs until the root resource is set", async () => {
     expect(await readRunningStack(address)).toBeUndefined();
     await setRootResource(address, URN);
     expect(await readRunningStack(address)).toBe("prod");
+});
+
+test.each([
+    ["abc", ["Bearer abc", "Bearer abc", "Bearer abc"]],
+    [undefined, []],
+])("every call has the run's token, with PULUMI_RPC_TOKEN=%p", async (token, expected) => {
+    setVariable("PULUMI_RPC_TOKEN", token);
+    await setRootResource(address, URN);
+    await readRunningStack(address);
+    await sendLog(address, { severity: "warning", text: "Hello." });
+    expect(authorizations).toEqual(expected);
 });
 
 test("a program sets it with its first resource, although Pulumi's SDK has not", async () => {
