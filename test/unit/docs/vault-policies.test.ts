@@ -3,12 +3,14 @@ import { globSync, readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { PAGES } from "../../support/shared/pages";
 
+const RULE = /path "([^"]+)"\s*\{\s*capabilities = \[([^\]]*)\]/g;
 const POLICIES = [...PAGES, ...globSync("examples/permissions/*.hcl")].map((file) => ({
     file,
     rules: new Map(
-        readFileSync(file, "utf8")
-            .matchAll(/path "([^"]+)"\s*\{\s*capabilities = \[([^\]]*)\]/g)
-            .map(([, path = "", capabilities = ""]) => [path, capabilities]),
+        [...readFileSync(file, "utf8").matchAll(RULE)].map(([, path = "", capabilities = ""]) => [
+            path,
+            capabilities,
+        ]),
     ),
 }));
 
