@@ -91,8 +91,9 @@ export function createResourceHandlers(
             const [state, inputs] = [decode(request.getProperties()), decode(request.getInputs())];
             const secrets = new Set([...state.secrets, ...inputs.secrets]);
             const response = new messages.ReadResponse();
-            // The engine reads with an empty state when it imports a resource.
-            if (Object.keys(state.values).length === 0) {
+            // Pulumi 3.271.0 to 3.274.0 send only the inputs of a resource that the program reads. An import has neither.
+            const known = Object.keys(state.values).length > 0 ? state.values : inputs.values;
+            if (Object.keys(known).length === 0) {
                 const imported = await provider.import(request.getId());
                 if (imported === undefined) return response;
                 return response
@@ -100,7 +101,7 @@ export function createResourceHandlers(
                     .setProperties(encode(imported.props, declaration, secrets))
                     .setInputs(encode(imported.inputs, declaration, secrets));
             }
-            const { id, props } = await provider.read(request.getId(), { ...state.values });
+            const { id, props } = await provider.read(request.getId(), { ...known });
             // An empty id means that the object no longer exists.
             if (id === "") return response;
             // Leave the inputs unchanged, so that the next diff compares them with the refreshed state.

@@ -1,6 +1,10 @@
-/** What the plugin reads from an URN. */
+/** What the plugin reads from an URN, and from a request to read a resource. */
+import type { handleUnaryCall, ServerUnaryCall } from "@grpc/grpc-js";
 import { describe, expect, it } from "@jest/globals";
-import { getTypeDeclaration, parseUrn } from "../../../../sdk/plugin/resources";
+import { ReadRequest, type ReadResponse } from "@pulumi/pulumi/proto/provider_pb";
+import type { ResourceProvider } from "../../../../provider/engine/serve";
+import { Struct } from "../../../../sdk/plugin/protocol";
+import { createResourceHandlers, getTypeDeclaration, parseUrn } from "../../../../sdk/plugin/resources";
 
 describe("an URN", () => {
     const rule = "portcullis:outscale:ApiAccessRule";
@@ -49,4 +53,32 @@ describe("a type", () => {
             );
         },
     );
+});
+
+describe("a read", () => {
+    const calls: Pick<ResourceProvider, "read" | "import"> = {
+        read: (_id, props) => Promise.resolve({ id: `read ${JSON.stringify(props)}`, props: {} }),
+        import: () => Promise.resolve({ id: "imported", props: {}, inputs: {} }),
+    };
+    // The casts are safe: the handler is unary, uses only the call's request, and calls only these two functions.
+    const provider = calls as ResourceProvider;
+    const read = createResourceHandlers(() =>
+        Promise.resolve({ declaration: getTypeDeclaration("outscale:Ca"), provider, label: "" }),
+    ).read as handleUnaryCall<ReadRequest, ReadResponse>;
+
+    it.each([
+        ["with a state reads that", { a: 1 }, { a: 2 }, 'read {"a":1}'],
+        ["with only inputs, as from Pulumi 3.271, reads those", {}, { a: 2 }, 'read {"a":2}'],
+        ["with neither imports", {}, {}, "imported"],
+    ])("%s", async (_what, state, inputs, expected) => {
+        const request = new ReadRequest()
+            .setProperties(Struct.fromJavaScript(state))
+            .setInputs(Struct.fromJavaScript(inputs));
+        const answer = await new Promise((resolve) => {
+            read({ request } as ServerUnaryCall<ReadRequest, ReadResponse>, (error, response) => {
+                resolve(error ?? response?.getId());
+            });
+        });
+        expect(answer).toBe(expected);
+    });
 });
