@@ -2275,7 +2275,7 @@ export const ARGUMENTS: Readonly<Record<string, ArgumentSpecs>> = {
             of: {
                 image: {
                     required: true,
-                    remedy: 'Give the image of the cluster\'s server, for example "docker.io/openbao/openbao:2.7.2".',
+                    remedy: 'Give the image of the cluster\'s server, for example "docker.io/openbao/openbao:2.7.4".',
                     kind: "text",
                 },
                 seal: {

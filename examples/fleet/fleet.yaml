@@ -23,7 +23,7 @@ rollout:
 operator:
   namespace: accounts
   serviceAccount: portcullis-fleet
-  # image: pulumi/pulumi:3.281.0-nonroot
+  # image: pulumi/pulumi:3.284.0-nonroot
 
 # Defaults for every account. ${account} is its name, and ${ACCOUNT} is that name in environment variable style.
 defaults:

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { CertIssuers } from "pulumi-portcullis/kubernetes";
 
 const certs = new CertIssuers("certs", {
-    certManager: { existingVersion: "v1.21.3" }, // omit this to install the Helm chart
+    certManager: { existingVersion: "v1.21.4" }, // omit this to install the Helm chart
     vault: {
         vault: {
             address: "https://vault.example.org:8200",

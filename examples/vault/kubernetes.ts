@@ -18,7 +18,7 @@ const account = "123456789012";
 const region = new pulumi.Config("aws").require("region");
 const bucketName = "example-vault-backup";
 /** The image of the release that the nodes run. The drill copies the server out of it. */
-const serverImage = "docker.io/openbao/openbao:2.7.2";
+const serverImage = "docker.io/openbao/openbao:2.7.4";
 /** Issues the tokens of the cluster's service accounts, with which they sign in to Vault and AWS. */
 export const oidcIssuer = "https://oidc.eks.eu-west-3.amazonaws.com/id/0123456789ABCDEF0123456789ABCDEF";
 /** Vault derives the jobs' service accounts and their policies from it. */
@@ -66,7 +66,7 @@ export function deploy(
     });
     vault.whenSigned(() => {
         const issuers = new CertIssuers("certs", {
-            certManager: { existingVersion: "v1.21.3" },
+            certManager: { existingVersion: "v1.21.4" },
             vault: {
                 vault: {
                     ...server,

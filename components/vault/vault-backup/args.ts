@@ -225,10 +225,10 @@ export interface DrillSealPluginArgs {
 export interface DrillArgs {
     /**
      * The official Vault or OpenBao image (or a mirror) in the version that the cluster runs, such as
-     * "docker.io/openbao/openbao:2.7.2" or "docker.io/hashicorp/vault:2.0.1". The image needs a shell, which copies
+     * "docker.io/openbao/openbao:2.7.4" or "docker.io/hashicorp/vault:2.2.3". The image needs a shell, which copies
      * `bao` or `vault` out of it, so openbao-distroless does not work.
      *
-     * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.7.2".
+     * @remedy Give the image of the cluster's server, for example "docker.io/openbao/openbao:2.7.4".
      */
     image: pulumi.Input<string>;
     /** @remedy Give the seal of a restored server: { kmsKeyArn }, from VaultCluster. */

@@ -130,7 +130,7 @@ jobs:
       # Only installs the CLI. Given a command, this action would run the program outside the container.
       - uses: pulumi/actions@8e5e406f4007fca908480587cb9893c07090f58d # v7.0.0
         with:
-          pulumi-version: 3.256.0
+          pulumi-version: 3.284.0
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           ref: ${{ needs.request.outputs.commit }}
