@@ -18,7 +18,7 @@ const externalNamespacesPlugin = {
 const TSC_OUTPUT = "dist/declarations";
 
 export async function bundleTypes() {
-    execFileSync(process.execPath, ["node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json"], {
+    execFileSync(process.execPath, ["node_modules/@typescript/native/bin/tsc", "-p", "tsconfig.build.json"], {
         stdio: "inherit",
     });
     const { exports } = JSON.parse(readFileSync("package.json", "utf8"));

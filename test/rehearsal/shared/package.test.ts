@@ -139,7 +139,7 @@ describe("the installed package", function () {
             target: "es2020",
             module: "commonjs",
             moduleResolution: "node",
-            // TypeScript 6 deprecates that resolution.
+            // TypeScript 6 deprecates that resolution, and 7 has removed it.
             ignoreDeprecations: "6.0",
             types: ["node"],
             skipDefaultLibCheck: true,
@@ -150,7 +150,8 @@ describe("the installed package", function () {
             join(project, "index.ts"),
             subpaths.map((path) => `export * as ${path} from "pulumi-portcullis/${path}";\n`).join(""),
         );
-        const { stdout } = spawnSync(resolve("node_modules/.bin/tsc"), ["-p", project], { encoding: "utf8" });
+        const args = [require.resolve("typescript/bin/tsc"), "-p", project];
+        const { stdout } = spawnSync(process.execPath, args, { encoding: "utf8" });
         assert.equal(stdout, "");
     });
 

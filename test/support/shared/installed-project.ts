@@ -12,7 +12,7 @@ import { buildEngineEnvironment, createEngineFolders } from "../../../tools/pulu
 import { buildNpmEnvironment } from "../../../tools/services/shared/npm-environment";
 
 /** npm ignores versions published after this day, so that ranges always resolve alike. Raise it with package-lock.json. */
-const REGISTRY_DATE = "2027-01-08T12:00:00Z";
+const REGISTRY_DATE = "2027-01-09T23:50:00Z";
 
 /** The settings that `pulumi new typescript` writes. */
 export const TEMPLATE = {
