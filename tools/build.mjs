@@ -16,6 +16,7 @@ import { dirname, join, posix, relative } from "node:path";
 import { bundleProgram, dropZodLocales, treeShakeZod } from "./bundle-common.mjs";
 import { bundleFunction } from "./bundle-function.mjs";
 import { formatLicenses, recordLibraries, writeNotices } from "./bundle-licenses.mjs";
+import { addNodeChecks } from "./bundle-node-check.mjs";
 import {
     DEPENDENCIES,
     bundleVendor,
@@ -104,8 +105,9 @@ await bundleVendor(listSources(".ts"));
 for (const lambdaName of ["rotation", "signer", "trust"]) await bundleFunction(lambdaName);
 // AWS tools run `portcullis credentials` before each request, so the CLI must start fast. One small bundle prints a
 // cached session, and a second one is loaded only to sign in. `import()` is compiled to `require`, because starting
-// Node's ES module loader would take longer than the command itself.
-const cliOptions = { ...nodeOptions, supported: { "dynamic-import": false } };
+// Node's ES module loader would take longer than the command itself. `using` is compiled too, because an older Node
+// must parse the whole entry point before it can say that it is too old.
+const cliOptions = { ...nodeOptions, supported: { "dynamic-import": false, using: false } };
 // Users' `~/.aws/config` files name dist/sdk/cli/main.js, so the entry point must stay at that path. This plugin points
 // what the entry point loads on demand at dist/cli/.
 const cliFolderPlugin = {
@@ -146,6 +148,7 @@ for (const [entryPoint, outfile, plugins] of [
     const bundledFiles = Object.keys(inputs).filter((file) => inputs[file].bytesInOutput > 0);
     appendFileSync(outfile, formatLicenses(bundledFiles));
 }
+addNodeChecks();
 for (const file of [".py", ".sh"].flatMap(listSources)) {
     mkdirSync(dirname(join("dist", file)), { recursive: true });
     // Git leaves CRLF in files that were checked out before .gitattributes set their line ends.
