@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "mocha";
 import { findSdk, SDK_VERSIONS } from "../../../tools/pulumi/install/sdk-versions";
+import { OLDER_PULUMI } from "../../../tools/pulumi/install/version";
 import { runProgram } from "../../../tools/pulumi/processes";
 import { foundOrSkip } from "../../support/shared/skip";
 
@@ -17,6 +18,15 @@ describe("Pulumi's SDK", function () {
         assert.ok(
             readFileSync("package.json", "utf8").includes(`"@pulumi/pulumi": ">=${String(SDK_VERSIONS[0])} `),
         );
+    });
+
+    it("and its CLI are named in the manual by the oldest versions that tests run", () => {
+        const nameVersion = (name: string, version = "") => `${name} ${version.replace(/\.0$/, "")} or later`;
+        assert.ok(
+            readFileSync("README.md", "utf8").includes(nameVersion("`@pulumi/pulumi`", SDK_VERSIONS[0])),
+        );
+        for (const page of ["README.md", "docs/start/install.md", "docs/start/languages.md"])
+            assert.ok(readFileSync(page, "utf8").includes(nameVersion("Pulumi", OLDER_PULUMI.version)), page);
     });
 
     for (const version of SDK_VERSIONS) {
