@@ -44,8 +44,7 @@ export function isPolicyDocument(document: string): boolean {
 
 /** Matches an action against a pattern such as `api:Read*`, case-sensitively. */
 function matchesAction(pattern: string, action: string): boolean {
-    const parts = pattern.split("*").map((part) => part.replaceAll(/[\\^$.+?()[\]{}|]/g, "\\$&"));
-    return new RegExp(`^${parts.join(".*")}$`).test(action);
+    return new RegExp(`^${RegExp.escape(pattern).replaceAll("\\*", ".*")}$`).test(action);
 }
 
 function appliesToAction({ Action, NotAction = [] }: Statement, action: string): boolean {

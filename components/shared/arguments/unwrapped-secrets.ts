@@ -46,7 +46,7 @@ function markSecretsInValue(value: unknown, secrets: readonly string[]): unknown
 /** Checks whether the text contains the secret, verbatim or JSON-escaped. A match inside a word is ignored. */
 function containsSecret(text: string, secret: string): boolean {
     return [secret, JSON.stringify(secret).slice(1, -1)].some((form) => {
-        const escaped = form.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+        const escaped = RegExp.escape(form);
         return text.includes(form) && new RegExp(`(?<![A-Za-z0-9])${escaped}(?![A-Za-z0-9])`).test(text);
     });
 }

@@ -50,8 +50,8 @@ export function parseTrustPolicy(policy: unknown): TrustPolicy {
 
 /** Compiles an IAM pattern, in which `*` matches any text and `?` matches one character. */
 function wildcardToRegExp(pattern: string, flags?: "i"): RegExp {
-    const escaped = pattern.replace(/[.+^${}()|[\]\\]/g, "\\$&");
-    return new RegExp(`^${escaped.replace(/\*/g, ".*").replace(/\?/g, ".")}$`, `s${flags ?? ""}`);
+    const source = RegExp.escape(pattern).replaceAll("\\*", ".*").replaceAll("\\?", ".");
+    return new RegExp(`^${source}$`, `s${flags ?? ""}`);
 }
 
 const OPERATORS: Readonly<Record<string, (value: string, expected: string) => boolean>> = {

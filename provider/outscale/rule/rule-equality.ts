@@ -3,8 +3,7 @@ import { isSameJson, type Comparator } from "../../engine/changes";
 import { canonicalRange } from "../../shared/ranges";
 
 export function isSameSet(a: readonly string[], b: readonly string[]): boolean {
-    const [left, right] = [new Set(a), new Set(b)];
-    return left.size === right.size && [...left].every((item) => right.has(item));
+    return new Set(a).symmetricDifference(new Set(b)).size === 0;
 }
 
 export function hasSameRanges(a: readonly string[], b: readonly string[]): boolean {
