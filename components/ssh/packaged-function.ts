@@ -137,12 +137,13 @@ export function createPackagedFunction(
         .apply(buildRuntimePolicy);
     const runtimeAccess = createRolePolicy(aws, context, "runtime-policy", role, runtimePolicy);
     const code = readBundle(options.bundle);
+    // A provider rejects a runtime that is newer than itself.
+    const isAwsAtLeast = (minor: number): boolean => isAwsVersionAtLeast(minor, options.component);
     const lambda = new (aws("lambda/function").Function)(
         `${name}-function`,
         {
             description,
-            // Versions of @pulumi/aws before 7.12 reject "nodejs24.x". The 12 below is that minor version.
-            runtime: isAwsVersionAtLeast(12, options.component) ? "nodejs24.x" : "nodejs22.x",
+            runtime: isAwsAtLeast(58) ? "nodejs26.x" : isAwsAtLeast(12) ? "nodejs24.x" : "nodejs22.x",
             architectures: ["arm64"],
             handler: "main.handler",
             code: new pulumi.asset.AssetArchive({

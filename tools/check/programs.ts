@@ -27,7 +27,7 @@ import { findSoftHsm } from "../services/pki/softhsm";
 import { findActionlint } from "../services/shared/actionlint";
 import { fetchDebianPackages } from "../services/shared/debian";
 import { findDebianProgram } from "../services/shared/debian-program";
-import { fetchNodeRelease, NODE_22, NODE_24 } from "../services/shared/node-release";
+import { fetchNodeRelease, NODE_22, NODE_24, NODE_26 } from "../services/shared/node-release";
 import { PACKAGE_MANAGERS } from "../services/shared/npm-package";
 import { findPythonTool, type PythonTool } from "../services/shared/python";
 import { fetchKeyringPackages } from "../services/shared/secret-service";
@@ -79,7 +79,6 @@ const OLDER_PULUMI: Entry = {
 };
 
 const FOR_CI: readonly Entry[] = [
-    download("Node 24", () => fetchNodeRelease(NODE_24), "vault", "ssh"),
     build("Kubernetes' API server", findKubernetes, ...ON_KUBERNETES, "shared"),
     build("cert-manager", findCertManager, ...ON_KUBERNETES),
     build("the verifiers in Go and Java", findVerifiers, "pki", "vault"),
@@ -132,7 +131,9 @@ const FOR_REHEARSAL: readonly Entry[] = [
     download("Helm", findHelm, "kubernetes"),
     download("the CRD of Pulumi's operator 1", () => crds.operatorValidator(crds.OPERATOR_BEFORE), "fleet"),
     download("actionlint", findActionlint, "fleet"),
-    download("Node 22", () => fetchNodeRelease(NODE_22), "vault", "shared"),
+    download("Node 22", () => fetchNodeRelease(NODE_22), "shared"),
+    download("Node 24", () => fetchNodeRelease(NODE_24), "shared"),
+    download("Node 26", () => fetchNodeRelease(NODE_26), "vault"),
     fromDebian("libfaketime", "outscale"),
     download("NSS", findNss, "pki"),
     download("pkilint", findPkilint, "pki", "vault"),

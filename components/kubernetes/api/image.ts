@@ -6,5 +6,5 @@ const IMAGE_PATTERN =
 
 export function findImageProblem(image: string): string | undefined {
     if (IMAGE_PATTERN.test(image)) return undefined;
-    return 'Invalid image name. Use a name such as "docker.io/library/node:24.21.0-bookworm-slim", followed by "@sha256:…" to pin it.';
+    return 'Invalid image name. Use a name such as "docker.io/library/node:26.15.1-trixie-slim", followed by "@sha256:…" to pin it.';
 }

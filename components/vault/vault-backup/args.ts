@@ -339,7 +339,7 @@ export interface VaultBackupArgs {
     /** How long one run may take, including pulling its image and two retries, from "1m" to "1d". Default: "2h". */
     timeout?: string;
     retention?: BackupRetentionArgs;
-    /** The jobs' image: the official Node image (or a mirror), 22.12 or later. Default: a tag of Node 24. */
+    /** The jobs' image: the official Node image (or a mirror), 22.12 or later. Default: a tag of Node 26. */
     image?: pulumi.Input<string>;
     /** Settings for the pods of all jobs. Default: none. */
     pod?: BackupPodArgs;

@@ -44,8 +44,8 @@ import { spellArgument } from "../../../provider/shared/text/naming";
 
 export type ParsedBackupArgs = Settings<VaultBackupArgs, typeof createBackupSchema>;
 
-/** The release of Node 24 that the tests run on. */
-const DEFAULT_IMAGE = "docker.io/library/node:24.21.0-bookworm-slim";
+/** The release of Node 26 that the tests run on. */
+const DEFAULT_IMAGE = "docker.io/library/node:26.15.1-trixie-slim";
 /** A CronJob's name has at most 52 characters. The rest is reserved for suffixes such as "-prune". */
 const MAX_NAME_LENGTH = 40;
 const NAME_REMEDY = `Use at most ${MAX_NAME_LENGTH} lower-case letters, digits and hyphens.`;

@@ -19,7 +19,6 @@ import { openRegistry } from "../../../workloads/ssh/workers/registry";
 import { openShareSecrets } from "../../../provider/vault/initialization/share-secrets";
 import { startInstanceMetadata, type RunningMetadata } from "../../../tools/services/aws/instance-metadata";
 import { findTinyproxy, startTinyproxy, type RunningProxy } from "../../../tools/services/shared/tinyproxy";
-import { fetchNodeRelease, NODE_24 } from "../../../tools/services/shared/node-release";
 import { withEnvironment } from "../../support/shared/environment";
 import { MAIN, runPortcullis } from "../../support/shared/portcullis";
 import { foundOrSkip } from "../../support/shared/skip";
@@ -151,9 +150,7 @@ describe("clients of AWS behind a proxy", () => {
         assertTunnelled("secretsmanager INSTANCE");
     });
 
-    it("asks it directly also if Node 24 is set to use the proxy itself", async function () {
-        this.timeout(400_000);
-        const { node } = foundOrSkip(this, await fetchNodeRelease(NODE_24));
+    it("asks it directly also if Node is set to use the proxy itself", async () => {
         const env = {
             ...environment,
             no_proxy: "",
@@ -161,7 +158,9 @@ describe("clients of AWS behind a proxy", () => {
             AWS_CA_BUNDLE: join(home, "ca.pem"),
             NODE_USE_ENV_PROXY: "1",
         };
-        await assert.rejects(promisify(execFile)(node, [MAIN, "ssh", "exec", "key", "--", "true"], { env }));
+        await assert.rejects(
+            promisify(execFile)(process.execPath, [MAIN, "ssh", "exec", "key", "--", "true"], { env }),
+        );
         assert.deepEqual([seen, proxy.takeRequests()], [["secretsmanager INSTANCE"], []]);
     });
 

@@ -28,6 +28,10 @@ const INTENDED: readonly IntendedDifference[] = [
         path: /^vault:jwt\/authBackendRole:\S+ \S+-role-jwt-\S+ inputs token(Type|NoDefaultPolicy|Ttl|MaxTtl)$/,
         reason: "Workloads get Vault's ordinary tokens.",
     },
+    {
+        path: /^kubernetes:batch\/v1:CronJob \S+-job inputs spec .+ containers 0 image$/,
+        reason: "The snapshot jobs run on Node 26.",
+    },
 ];
 
 beforeEach(() => {

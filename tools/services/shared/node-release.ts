@@ -9,6 +9,8 @@ const run = promisify(execFile);
 
 export const NODE_22 = "22.22.0";
 export const NODE_24 = "24.21.0";
+/** The release in the default image of VaultBackup's jobs. */
+export const NODE_26 = "26.15.1";
 
 /** The path of a Node binary, or the reason why it is missing. */
 type NodeRelease = { readonly node: string } | { readonly missing: string };

@@ -21,7 +21,6 @@ import {
     createOpensslAuthority,
     type OpensslAuthority,
 } from "../../../../tools/services/pki/openssl-authority";
-import { fetchNodeRelease, NODE_24 } from "../../../../tools/services/shared/node-release";
 
 const savedSchema = z.object({
     saved: z.string(),
@@ -51,8 +50,7 @@ describe("the stream of a snapshot's save", function () {
         directory = mkdtempSync(join(tmpdir(), "portcullis-stream-"));
         authority = createOpensslAuthority(join(directory, "tls"));
         writeFileSync(join(directory, "ca.pem"), authority.certificatePem);
-        // The limit is that of VaultBackup's job, whose image has this Node.
-        program = snapshotProgram(directory, foundOrSkip(this, await fetchNodeRelease(NODE_24)).node);
+        program = snapshotProgram(directory);
     });
     after(() => {
         rmSync(directory, { recursive: true, force: true });

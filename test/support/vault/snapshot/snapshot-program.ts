@@ -27,7 +27,7 @@ export interface SnapshotProgram {
 const eventSchema = z.record(z.string(), z.unknown());
 
 /** Puts the program that was built into a folder of its own. */
-export function snapshotProgram(directory: string, node = process.execPath): SnapshotProgram {
+export function snapshotProgram(directory: string): SnapshotProgram {
     const home = join(directory, "program");
     mkdirSync(home, { recursive: true });
     const file = join(home, "snapshot.js");
@@ -36,7 +36,7 @@ export function snapshotProgram(directory: string, node = process.execPath): Sna
         file,
         run: (args, environment, watch, started) =>
             new Promise((done, reject) => {
-                const child = spawn(node, [file, ...args], {
+                const child = spawn(process.execPath, [file, ...args], {
                     cwd: home,
                     env: { HOME: home, AWS_EC2_METADATA_DISABLED: "true", ...environment },
                     stdio: ["ignore", "pipe", "pipe"],

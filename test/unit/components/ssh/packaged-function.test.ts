@@ -15,6 +15,8 @@ afterEach(() => {
 test.each([
     ["7.11.1", "nodejs22.x"],
     ["7.12.0", "nodejs24.x"],
+    ["7.48.0", "nodejs24.x"],
+    ["7.58.0", "nodejs26.x"],
 ])("run by a version of Node.js that @pulumi/aws %s knows", async (other, runtime) => {
     installed.version = other;
     const found = await childrenWith((opts) => new SshKeyRotation("cluster", LEAST, opts), {

@@ -88,7 +88,7 @@ describe("the job", () => {
         expect(containers).toEqual([
             {
                 name: "drill",
-                image: "docker.io/library/node:24.21.0-bookworm-slim",
+                image: "docker.io/library/node:26.15.1-trixie-slim",
                 command: ["node", "/opt/portcullis/portcullis-snapshot.cjs", "drill"],
                 env: Object.entries({
                     PORTCULLIS_SNAPSHOT_BUCKET: "example-vault-backup",

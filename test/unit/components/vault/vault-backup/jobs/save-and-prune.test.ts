@@ -81,7 +81,7 @@ const pod = (
     containers: [
         {
             name: command,
-            image: "docker.io/library/node:24.21.0-bookworm-slim",
+            image: "docker.io/library/node:26.15.1-trixie-slim",
             command: ["node", "/opt/portcullis/portcullis-snapshot.cjs", command],
             env: parts.env,
             volumeMounts: [...COMMON_MOUNTS, ...parts.mounts],
