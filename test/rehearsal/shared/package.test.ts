@@ -98,8 +98,8 @@ describe("the installed package", function () {
                 'new outscale.ApiAccessRule("r", { ipRanges: [pulumi.output("192.0.2.1")] });',
                 "// @ts-expect-error a rule takes no such argument",
                 'new outscale.ApiAccessRule("r", { addresses: [] });',
-                "// @ts-expect-error clients are required",
-                'new AccountMfa("b", {});',
+                "// @ts-expect-error clients are a map",
+                'new AccountMfa("b", { clients: 1 });',
             ].join("\n"),
         );
         const pages = ["README.md", ...MANUAL].map(readWrittenText);
