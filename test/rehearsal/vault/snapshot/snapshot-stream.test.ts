@@ -42,7 +42,7 @@ describe("the stream of a snapshot's save", function () {
     let authority: OpensslAuthority;
     let program: SnapshotProgram;
 
-    before(async function () {
+    before(function () {
         foundOrSkip(
             this,
             process.platform === "linux" ? {} : { missing: "only Linux tells peaks of memory" },
