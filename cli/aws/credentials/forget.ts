@@ -35,8 +35,16 @@ const requestSchema = z.object({
     role: z.string().optional(),
 });
 
-/** Removes the stored data that matches the options, or all of it if there are no options. */
 export async function runForget(args: ParsedArgs): Promise<void> {
+    if (!(await removeStoredData(args)) && Object.keys(args.flags).length > 0)
+        printSync(
+            2,
+            "portcullis: Nothing saved matches these options. Without options, `forget` removes everything.\n",
+        );
+}
+
+/** Removes the stored data that matches the options, or all of it without options. Returns whether there was any. */
+export async function removeStoredData(args: ParsedArgs): Promise<boolean> {
     const folder = findSessionFolder();
     const shouldForgetAll = Object.keys(args.flags).length === 0;
     const request = shouldForgetAll ? undefined : buildRequest(args, readEndpointOverride());
@@ -73,11 +81,7 @@ export async function runForget(args: ParsedArgs): Promise<void> {
     }
     if (fileErrors.length > 0)
         throw new SignInFailed("settings", describeFileProblems(fileErrors), "Then run this again.");
-    if (!shouldForgetAll && items.length + keyringOnlyItems.length === 0)
-        printSync(
-            2,
-            "portcullis: Nothing saved matches these options. Without options, `forget` removes everything.\n",
-        );
+    return items.length + keyringOnlyItems.length > 0;
 }
 
 function listFiles(folder: string): readonly string[] {

@@ -30,6 +30,10 @@ const TIMEOUT_MS = 60_000;
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export async function openConsole(args: ParsedArgs): Promise<string> {
+    if (args.flags.region !== undefined) {
+        const remedy = "Set AWS_REGION to open another region for one run.";
+        throw new SignInFailed("settings", "--region does not apply to `console`.", remedy);
+    }
     const profile = selectProfile(args);
     if (profile.isChained) {
         const problem = `The profile ${profile.name} assumes a further role, which only AWS's tools do.`;

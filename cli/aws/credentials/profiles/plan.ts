@@ -74,7 +74,10 @@ export async function planProfiles(before: string, path: string, setup: Setup) {
             ];
             // The `--region` of the last run is part of a repeated line, and no new choice.
             const given = args.flags.region;
-            const newRegion = given === old?.flags.region ? undefined : given;
+            const isNew = given !== old?.flags.region;
+            // A region that the person chose only changes for a profile that they name.
+            const isNamed = args.flags.role !== undefined || args.flags.profile !== undefined;
+            const newRegion = isNew && (isNamed || current.region === old?.flags.region) ? given : undefined;
             const region = current.region === undefined ? (given ?? setup.defaultRegion) : newRegion;
             const settings = {
                 credential_process: formatProfileCommand(words),

@@ -9,7 +9,7 @@ import { SessionStore, type CacheMode } from "../../session/store";
 import { SignInFailed } from "../../sign-in/failure";
 import { getCliProfile, parseProfileCommand } from "../calling-profile";
 import { buildRequest, parseChoice, usageError, type ParsedArgs } from "../flags";
-import { runForget } from "../forget";
+import { removeStoredData } from "../forget";
 import { printSync } from "../output";
 import { renewSession } from "../renew-session";
 
@@ -100,7 +100,8 @@ export async function runLogin(args: ParsedArgs): Promise<string> {
 export async function runLogout(args: ParsedArgs): Promise<string> {
     const profile = selectProfile(args);
     const { role: _role, ...flags } = profile.args.flags;
-    await runForget({ ...profile.args, flags });
+    if (!(await removeStoredData({ ...profile.args, flags })))
+        return `Already signed out of ${profile.name}.\n`;
     return `Signed out of ${profile.name}, and of the profiles that share its sign-in.\n`;
 }
 

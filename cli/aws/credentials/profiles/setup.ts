@@ -7,6 +7,7 @@ import { findCliCommand, shortenPath } from "../../../../provider/aws/profile/co
 import { findConfigFile, listOverridingKeys } from "../../../../provider/aws/profile/config-file";
 import { PROFILE_NAME } from "../../../../provider/aws/profile/inputs";
 import { findSection, readSection } from "../../../../provider/aws/profile/section";
+import { parseSettings } from "../../../../provider/aws/profile/settings";
 import { isRoleArn, isSamlProviderArn } from "../../../../provider/shared/iam/arn";
 import { expandHome, readProfileFile } from "../../../../provider/shared/files/location";
 import { changeFile } from "../../../../provider/shared/files/store";
@@ -20,6 +21,8 @@ import { setUpSignIn } from "../provider-settings";
 import { fetchRoles, type Role } from "../roles";
 import { formatProfileCommand, listOptions, planProfiles, type Setup } from "./plan";
 
+const NO_REGION = "The profiles need a region: set --region, such as eu-west-3.";
+
 export async function runSetup(args: ParsedArgs): Promise<string> {
     const request = buildRequest(args, undefined);
     const network = resolveNetwork(args, request);
@@ -27,8 +30,8 @@ export async function runSetup(args: ParsedArgs): Promise<string> {
     refuseIgnoredOptions(args, request.provider.kind);
     setUpSignIn(args, request, network);
     const defaultRegion = request.region ?? network.sts?.regions.find(isRegion);
-    if (defaultRegion === undefined)
-        throw usageError("The profiles need a region: set --region, such as eu-west-3.");
+    // Refuse before a sign-in. With `--role` there is none, and the profiles may have a region already.
+    if (defaultRegion === undefined && args.flags.role === undefined) throw usageError(NO_REGION);
     if (!PROFILE_NAME.test(args.flags.profile ?? "default"))
         throw usageError("--profile must be 1 to 100 letters, digits and _ @ + . : / -");
     const path = expandHome(findConfigFile(process.env));
@@ -43,6 +46,9 @@ export async function runSetup(args: ParsedArgs): Promise<string> {
         async (before = "") => {
             // The AWS CLI cannot read a file that starts with a byte order mark.
             const { text, profiles: result } = await planProfiles(before.replace(/^\uFEFF/, ""), path, setup);
+            const sections = result.map(({ name }) => readSection(findSection(text, name, path)) ?? "");
+            if (sections.some((section) => parseSettings(section).region === undefined))
+                throw usageError(NO_REGION);
             return { text, write: [], remove: [], result };
         },
     );

@@ -118,6 +118,37 @@ describe("setup", () => {
         expect(readProfiles().get(NAME)?.region).toBe("eu-west-1");
     });
 
+    test("gives a new --region only to profiles that have the old one, or none", async () => {
+        const readRegions = () => [...readProfiles().values()].map(({ region }) => region);
+        addRoles(scene, 3);
+        await setUp("--region=eu-west-3");
+        const chosen = readConfig().replace("region = eu-west-3", "region = us-east-1");
+        writeFileSync(config, chosen.replace("region = eu-west-3\n", ""));
+        expect(await readNotices(() => setUp("--region=eu-central-1"))).toContain(
+            "keeps the region us-east-1",
+        );
+        expect(readRegions()).toEqual(["us-east-1", "eu-central-1", "eu-central-1"]);
+    });
+
+    test("replaces a chosen region if --profile names the profile", async () => {
+        writeFileSync(config, "[profile work]\nregion = us-east-1\n");
+        await setUp("--profile=work", "--region=eu-central-1");
+        expect(readProfiles().get("work")?.region).toBe("eu-central-1");
+    });
+
+    test("needs no region for a --role whose profile has one", async () => {
+        await setUp("--role", ROLE);
+        aws.setVariable("AWS_REGION", undefined);
+        expect(await setUp("--role", ROLE, "--duration=8h")).toContain(`${NAME}  updated`);
+        expect(readProfiles().get(NAME)).toEqual({
+            region: "eu-west-3",
+            credential_process: expect.stringContaining("--duration 8h"),
+        });
+        const before = readConfig();
+        await expect(setUp(`--role=${ROLE},${ROLE}2`, "--duration=2h")).rejects.toThrow("need a region");
+        expect(readConfig()).toBe(before);
+    });
+
     test("keeps --idp unless a sign-in shows it needless, and general options at a new provider", async () => {
         const idp = "arn:aws:iam::123456789012:saml-provider/Former";
         const readFlags = () => parseProfileCommand(readProfiles().get(NAME)?.credential_process)?.flags;
@@ -205,6 +236,8 @@ describe("setup", () => {
     test("needs a region from somewhere", async () => {
         aws.setVariable("AWS_REGION", undefined);
         await expect(setUp()).rejects.toThrow("need a region");
+        await expect(setUp("--role", ROLE)).rejects.toThrow("need a region");
+        expect([existsSync(config), scene.idp.countPasswordAttempts()]).toEqual([false, 0]);
     });
 
     test("explains a file that has a profile twice", async () => {
@@ -244,6 +277,16 @@ describe("a profile's name", () => {
         expect(JSON.parse(await run("list", "--json"))).toMatchObject([session, session]);
         await run("logout");
         expect((await run("list")).match(/no session/g)).toHaveLength(2);
+    });
+
+    test("is only called signed out already by a second `logout`", async () => {
+        await setUp();
+        aws.setVariable("AWS_PROFILE", NAME);
+        await run("login");
+        expect(await run("logout")).toMatch(/^Signed out of/);
+        expect(await run("logout")).toBe(`Already signed out of ${NAME}.\n`);
+        expect(await readNotices(() => run("logout"))).toBe("");
+        expect(await readNotices(() => runWithProvider("forget"))).toContain("Nothing saved matches");
     });
 
     test.each([
@@ -343,6 +386,12 @@ describe("console", () => {
         );
         await expect(fetch(local, { redirect: "manual" })).rejects.toThrow("fetch failed");
         expect(listLeftovers()).toEqual([]);
+    });
+
+    test("names AWS_REGION in place of --region", async () => {
+        await expect(run("console", "--region=eu-north-1")).rejects.toThrow(
+            "--region does not apply to `console`. Set AWS_REGION to open another region for one run.",
+        );
     });
 
     // macOS always has an opener.
