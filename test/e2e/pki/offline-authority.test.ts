@@ -147,7 +147,9 @@ describe("OfflineAuthority on the real engine", function () {
 
     it("is signed by the commands that `status` still names", async () => {
         const state = parseStateDetails(JSON.stringify(await stack.exportState()), "state.json");
-        const warnings = formatReport(assessStack(state, { now: new Date(), until: new Date() }));
+        const warnings = formatReport(assessStack(state, { now: new Date(), until: new Date() }), {
+            details: true,
+        });
         // As an operator would copy them: what stands behind a command in parentheses is a note.
         const commands = [...warnings.matchAll(/^ +portcullis sign (.+?) +\(/gm)].map(
             ([, text = ""]) => text,

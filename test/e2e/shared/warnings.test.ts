@@ -57,7 +57,7 @@ it("a warning shows once on the real engine, and `status` lists it afterwards", 
         const report = assessStack(state, { now, until: now });
         assert.deepEqual(report.warnings, [{ component: "second", text: "Unwise: b" }]);
         assert.equal(report.state, assessStack({ ...state, outputs: new Map() }, { now, until: now }).state);
-        assert.match(formatReport(report), /warnings about the program:\n {2}second: Unwise: b\n/);
+        assert.match(formatReport(report), /warnings about the program.*:\n {2}second: Unwise: b\n/);
     } finally {
         rmSync(directory, { recursive: true, force: true });
     }
