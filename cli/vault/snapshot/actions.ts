@@ -115,14 +115,14 @@ export async function prune(flags: PruneFlags): Promise<void> {
     await runSnapshotAction(flags, (report) =>
         withStore(flags, async (store) => {
             const dryRun = flags.dryRun === true;
-            const { keep, drop, notice } = await withWaitIndicator("Pruning the snapshots", () =>
+            const { kept, drop, notice } = await withWaitIndicator("Pruning the snapshots", () =>
                 pruneSnapshots(store, toSnapshotLocation(flags), flags.keepLast, dryRun),
             );
             if (notice !== undefined) warnThrough(report)(notice);
             const droppedIds = drop.map(({ id }) => id);
             return {
-                json: { kept: keep.length, [dryRun ? "wouldDelete" : "deleted"]: droppedIds },
-                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} of ${droppedIds.length + keep.length} snapshots.\n`,
+                json: { kept, [dryRun ? "wouldDelete" : "deleted"]: droppedIds },
+                text: `${dryRun ? "Would delete" : "Deleted"} ${droppedIds.length} of ${droppedIds.length + kept} snapshots.\n`,
             };
         }),
     );

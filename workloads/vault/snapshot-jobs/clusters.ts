@@ -17,8 +17,7 @@ export interface Cluster {
 }
 
 const MAX_NAMES = 3;
-export const NAME_REMEDY =
-    "Give `save` and the other commands of each backup a --saved-by name of their own, and save once. Or delete the other cluster's snapshots from the bucket, and give it its own --cluster.";
+const AFTER_RENAME = "After a rename, delete the old name's snapshots once you need them no longer.";
 
 /**
  * Groups snapshots by Vault's id and the backup's name, and returns first the cluster that saved last. Those without a
@@ -80,13 +79,17 @@ function findLastThere({ snapshots }: Cluster, { newest }: Cluster): StoredSnaps
     );
 }
 
-/** Returns whether `later` is saved in the place of `earlier`, and not by turns: under its name, or else at its address. */
-function hasReplaced(later: Cluster, earlier: Cluster): boolean {
-    const { savedBy, newest } = earlier;
-    if (later.savedBy !== savedBy || lastSavedFirst(later.newest, newest) >= 0) return false;
-    if (savedBy === undefined && findLastThere(later, earlier) === undefined) return false;
-    const lastMeanwhile = later.snapshots.find((each) => lastSavedFirst(newest, each) < 0);
-    return lastMeanwhile === findLastBefore(later, earlier);
+/**
+ * Returns whether `later` is saved in the place of `earlier`, and not by turns: under its name, or at its address if
+ * either has no name. If only one has, `later` must have come back, as after a restore into an empty cluster.
+ */
+export function hasReplaced(later: Cluster, earlier: Cluster): boolean {
+    const { clusterId, savedBy, newest } = earlier;
+    if (later.clusterId === clusterId || lastSavedFirst(later.newest, newest) >= 0) return false;
+    const before = findLastBefore(later, earlier);
+    if (before !== later.snapshots.find((each) => lastSavedFirst(newest, each) < 0)) return false;
+    if (savedBy !== undefined && later.savedBy !== undefined) return savedBy === later.savedBy;
+    return findLastThere(later, earlier) !== undefined && (savedBy === later.savedBy || before !== undefined);
 }
 
 /** Lists the few snapshots without which the folder would not show how the cluster relates to the others. */
@@ -125,7 +128,10 @@ export function findCurrentCluster(
 ): CurrentCluster {
     const candidates = listCandidates(clusters, savedBy);
     if (isAmbiguous(candidates))
-        throw new SnapshotRefused(describeSeveral(candidates), `${NAME_REMEDY} Until then, name a snapshot.`);
+        throw new SnapshotRefused(
+            describeSeveral(candidates),
+            `${describeRemedy(candidates)} Until then, name a snapshot.`,
+        );
     const [cluster, ...earlier] = candidates;
     const notice = `This cluster has taken the place of another, whose snapshots are kept but not checked: ${describeClusters(earlier)}.`;
     return { cluster, notice: earlier.length === 0 ? undefined : notice };
@@ -141,15 +147,38 @@ export function findOnlyCluster(clusters: readonly Cluster[]): Cluster | undefin
     if (!isAmbiguous(clusters) && earlier.every((other) => findLastBefore(latest, other))) return latest;
     throw new SnapshotRefused(
         describeSeveral(clusters),
-        "Name the snapshot that you want: `portcullis snapshot list` shows all. A cluster that has taken a lost one's place does not have its data.",
+        `Name the snapshot that you want: \`portcullis snapshot list\` shows all. ${listNamesOfOneId(clusters) ? AFTER_RENAME : "A cluster that has taken a lost one's place does not have its data."}`,
     );
+}
+
+/** Lists the names under which one id is saved, the earlier first, if it has several. */
+function listNamesOfOneId(clusters: readonly Cluster[]): readonly string[] | undefined {
+    return [...Map.groupBy(clusters.toReversed(), ({ clusterId }) => clusterId).values()]
+        .map((same) => same.flatMap(({ savedBy }) => savedBy ?? []))
+        .find((names) => names.length > 1);
 }
 
 export function describeSeveral(clusters: readonly Cluster[]): string {
     const mixed = clusters.find(isMixed)?.turns.slice(0, 2);
-    return mixed
-        ? `Two servers with one id save to the folder by turns, so one was restored from the other: ${mixed.map(describeSnapshot).join(" and ")}.`
+    if (mixed)
+        return `Two servers with one id save to the folder by turns, so one was restored from the other: ${mixed.map(describeSnapshot).join(" and ")}.`;
+    const names = listNamesOfOneId(clusters);
+    return names
+        ? `The folder has snapshots of one id under the names ${joinNamesTruncated(names, MAX_NAMES)}, so a backup was renamed, or one server was restored from the other: ${describeClusters(clusters)}.`
         : `The folder has snapshots of ${clusters.length} clusters, and each has a latest one: ${describeClusters(clusters)}.`;
+}
+
+export function describeRemedy(clusters: readonly Cluster[]): string {
+    const remedy = listNamesOfOneId(clusters)
+        ? `Give this command the --saved-by of the backup that you mean. ${AFTER_RENAME}`
+        : "Give `save` and the other commands of each backup a --saved-by name of their own, and save once.";
+    return `${remedy} Or give the other cluster its own --cluster, and delete its snapshots. ${describeObjects(clusters)}`;
+}
+
+/** Says how to delete snapshots, which no command does for another cluster. */
+export function describeObjects([cluster]: readonly Cluster[]): string {
+    const folder = cluster?.newest.key.replace(/[^/]*$/, "") ?? "";
+    return `With an S3 client, delete the objects whose keys start with "${folder}<snapshot>." for each snapshot that \`portcullis snapshot list\` shows under that cluster.`;
 }
 
 export function describeClusters(clusters: readonly Cluster[]): string {

@@ -4,6 +4,7 @@ import { invalidSettingError, SnapshotRefused } from "../../../provider/vault/sn
 import { manifestKey, receiptKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import {
     isKnownGood,
+    lastSavedFirst,
     listSnapshots,
     newestFirst,
     newestNameFirst,
@@ -15,6 +16,8 @@ import * as series from "./clusters";
 export interface PruneSelection {
     /** The snapshots that stay, of every cluster. */
     readonly keep: readonly StoredSnapshot[];
+    /** How many of them are of the series that the prune is for. */
+    readonly kept: number;
     readonly drop: readonly StoredSnapshot[];
     /** What earlier prunes left of the snapshots that they deleted. */
     readonly orphans: Catalogue["orphans"];
@@ -42,6 +45,11 @@ function selectOld(snapshots: readonly StoredSnapshot[], keepLast: number): read
     return snapshots.filter((snapshot) => !retained.has(snapshot));
 }
 
+/** Returns the cluster with the saves that `listOwn` has cut off. */
+function findWhole(cluster: series.Cluster, clusters: readonly series.Cluster[]): series.Cluster {
+    return clusters.find(({ snapshots }) => snapshots.includes(cluster.newest)) ?? cluster;
+}
+
 /** Selects what a cluster no longer needs. Saves without a name never push out the newest of a backup that has one. */
 export function selectExpired(
     cluster: series.Cluster,
@@ -53,9 +61,24 @@ export function selectExpired(
     const old = new Set(selectOld(named, keepLast));
     const kept = new Set([
         ...named.filter((each) => !old.has(each)),
-        ...series.listWitnesses(cluster, clusters),
+        ...series.listWitnesses(findWhole(cluster, clusters), clusters),
     ]);
     return selectOld(cluster.snapshots, keepLast).filter((snapshot) => !kept.has(snapshot));
+}
+
+/** Names the snapshots that may be the cluster's own, or those of one in its place, but that its prune leaves. */
+function describeSpared(cluster: series.Cluster, clusters: readonly series.Cluster[]): string | undefined {
+    const oldest = cluster.snapshots.at(-1) ?? cluster.newest;
+    const mayBeOwn = ({ clusterId, savedBy, newest }: series.Cluster): boolean =>
+        clusterId === cluster.clusterId && (savedBy === undefined || lastSavedFirst(oldest, newest) < 0);
+    const own = series.listOwn(clusters, cluster.savedBy).map((each) => findWhole(each, clusters));
+    const spared = clusters.filter(
+        (other) =>
+            other !== cluster &&
+            (own.includes(other) || series.hasReplaced(cluster, other) || mayBeOwn(other)),
+    );
+    if (spared.length === 0) return undefined;
+    return `Prune leaves what another cluster may have saved, up to ${series.describeClusters(spared)}. Delete those snapshots if you need them no longer. ${series.describeObjects(spared)}`;
 }
 
 /**
@@ -80,20 +103,20 @@ export function selectForPruning(
     const [cluster] = own;
     if (cluster === undefined || series.isAmbiguous(own)) {
         const [reason, remedy] = cluster
-            ? [series.describeSeveral(own), series.NAME_REMEDY]
+            ? [series.describeSeveral(own), series.describeRemedy(own)]
             : [`${savedBy} has saved no snapshot here.`, "Save one with the same --saved-by first."];
         const problem = `Nothing is pruned. ${reason}`;
         if ((cluster ? own : clusters).some(({ snapshots }) => selectOld(snapshots, keepLast).length > 0))
             throw new SnapshotRefused(problem, remedy);
-        return { keep: good, drop: [], orphans: [], notice: good[0] && `${problem} ${remedy}` };
+        const kept = own.flatMap(({ snapshots }) => snapshots).length;
+        return { keep: good, kept, drop: [], orphans: [], notice: good[0] && `${problem} ${remedy}` };
     }
-    const dropped = new Set(selectExpired(cluster, own, keepLast));
+    const dropped = new Set(selectExpired(cluster, clusters, keepLast));
     const oldestRetained = good[keepLast - 1] ?? good.at(-1);
-    const unnamed = cluster.savedBy ? clusters.filter((each) => each.savedBy === undefined) : [];
-    const spared = [...own.slice(1), ...unnamed.filter((each) => each.clusterId === cluster.clusterId)];
-    const notice = `Prune leaves what another cluster may have saved, up to ${series.describeClusters(spared)}. If you need those snapshots no longer, delete their objects from the bucket.`;
+    const whole = findWhole(cluster, clusters);
     return {
-        notice: spared.length === 0 ? undefined : notice,
+        notice: describeSpared(whole, clusters),
+        kept: whole.snapshots.length - dropped.size,
         keep: good.filter((snapshot) => !dropped.has(snapshot)),
         drop: good.filter((snapshot) => dropped.has(snapshot)),
         orphans: orphans.filter(

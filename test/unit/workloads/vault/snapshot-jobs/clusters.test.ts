@@ -249,7 +249,7 @@ describe("latest", () => {
         expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
     });
 
-    test.each(["ps", "PC", "oz", "oos", "pnpn"])("to check is refused after %s", async (history) => {
+    test.each(["ps", "Pn", "oz", "oos", "pnpn"])("to check is refused after %s", async (history) => {
         await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
     });
 
