@@ -6,6 +6,7 @@ import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
 import type { PolicyDocument } from "../../shared/iam/policies";
 import type { TrustedProvider } from "./access";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
+import { nameProvider } from "./deployed-access";
 import { buildOidcTrust, buildSamlTrust, type SamlConditions, type TrustConditions } from "./policies";
 
 /** An object as the program gives it, as a preview knows it, or as a rule of the schema sees it. */
@@ -91,11 +92,10 @@ export function draftTrustPolicy(
     provider: TrustedProvider,
     role: TrustConditions & SamlConditions,
 ): PolicyDocument {
-    const prefix = "arn:aws:iam::000000000000:";
-    if ("samlName" in provider)
-        return buildSamlTrust(`${prefix}saml-provider/${provider.samlName}`, role, role);
-    const { issuer, clientIds } = provider.oidc;
-    return buildOidcTrust(`${prefix}oidc-provider/${issuer.slice("https://".length)}`, role, clientIds);
+    const arn = `arn:aws:iam::000000000000:${nameProvider(provider)}`;
+    return "oidc" in provider
+        ? buildOidcTrust(arn, role, provider.oidc.clientIds)
+        : buildSamlTrust(arn, role, role);
 }
 
 /** Returns the least length of each role's trust policy. */

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import type { ExportedResource } from "../../engine/state/exported-state";
 import { parseResources } from "../../engine/state/stored-resources";
+import { sortBy } from "../../shared/group-by";
 import { nameArgument } from "../../shared/text/naming";
 import { isKeyValid } from "../access-key/account-keys";
 import { ADOPTED_KEY_REMEDY } from "../access-key/drift";
@@ -39,7 +40,7 @@ export function listEndedKeys(all: readonly ExportedResource[], now: Date): read
         const shutOut = (isSecure ? (listStoredKeys(resources)?.keys ?? []) : [])
             .filter(({ key }) => isKeyValid(key, now) && key.isTrusted === false)
             .filter(({ key }) => !ended.some(({ state }) => state.accessKeyId === key.accessKeyId));
-        return [
+        const keys: EndedKey[] = [
             ...ended.map(({ resource, state: key }) => {
                 const subject = `The access key "${toLabel(resource.name, owner)}" (${key.accessKeyId})`;
                 const works = key.gone !== true && isKeyValid(key, now);
@@ -59,6 +60,7 @@ export function listEndedKeys(all: readonly ExportedResource[], now: Date): read
                 text: `The access key ${name === undefined ? accessKeyId : `"${toLabel(name, owner)}" (${accessKeyId})`} does not work: in the secure mode, ${SECURE_MODE_EFFECT}.`,
                 ...(name !== undefined && { remedy: modeRemedy }),
             })),
-        ].sort((a, b) => Number(a.text > b.text) - Number(a.text < b.text));
+        ];
+        return sortBy(keys, ({ text }) => [text]);
     });
 }

@@ -51,42 +51,16 @@ export function listStoredKeys(
         .filter(({ accessKeyId }) => !removedIds.includes(accessKeyId))
         .map((key) => ({ isTrusted: false, ...key }));
     const liveTrust = readStoredPolicy(resources)?.isTrusted;
-    const own = managed.parsed.flatMap(
-        ({ resource: { name }, state: { previous, gone, secretKey, found, ...key } }): StoredKey[] => [
-            ...(gone === true
-                ? []
-                : [
-                      {
-                          key: {
-                              ...key,
-                              isTrusted:
-                                  secretKey === undefined &&
-                                  key.expirationDate !== undefined &&
-                                  (
-                                      audited.find(({ accessKeyId }) => accessKeyId === key.accessKeyId) ??
-                                      found
-                                  )?.isTrusted,
-                          },
-                          name,
-                      },
-                  ]),
-            ...(previous === undefined
-                ? []
-                : [
-                      {
-                          key: {
-                              ...key,
-                              state: "ACTIVE",
-                              expirationDate: undefined,
-                              ...previous,
-                              isTrusted: false,
-                          },
-                          name,
-                          isPrevious: true,
-                      } as const,
-                  ]),
-        ],
-    );
+    const own = managed.parsed.flatMap(({ resource: { name }, state }): StoredKey[] => {
+        const { previous, gone, secretKey, found, ...key } = state;
+        const seen = audited.find(({ accessKeyId }) => accessKeyId === key.accessKeyId) ?? found;
+        // A key that Pulumi has made, or that has no date, is never trusted.
+        const isTrusted = secretKey === undefined && key.expirationDate !== undefined && seen?.isTrusted;
+        const current = gone === true ? [] : [{ key: { ...key, isTrusted }, name }];
+        if (previous === undefined) return current;
+        const earlier = { ...key, expirationDate: undefined, ...previous, isTrusted: false };
+        return [...current, { key: { ...earlier, state: "ACTIVE" }, name, isPrevious: true }];
+    });
     const all: StoredKey[] = [...audited.map((key) => ({ key })), ...own].map((each) => ({
         ...each,
         key: { ...each.key, isTrusted: liveTrust?.[each.key.accessKeyId] ?? each.key.isTrusted },
