@@ -37,11 +37,11 @@ export function assessStack(
     const byParent = groupBy(details.state.resources, ({ parent }) => parent);
     const listChildren = (urn: string) => byParent.get(urn) ?? [];
     const listAttached = findAttached(details.state.resources);
-    const warnings = details.components.flatMap((urn) =>
-        readStoredWarnings(details.outputs.get(urn) ?? {}).map((text) => ({
-            component: parseUrn(urn).name,
-            text,
-        })),
+    const warnings = [
+        ...details.components.map((urn) => [urn, details.outputs.get(urn)] as const),
+        ...details.state.resources.map(({ urn, inputs }) => [urn, inputs] as const),
+    ].flatMap(([urn, stored]) =>
+        readStoredWarnings(stored).map((text) => ({ component: parseUrn(urn).name, text })),
     );
     return createReport(details.state.stack ?? "(empty)", period, {
         ...(warnings.length > 0 && { warnings }),

@@ -9,7 +9,13 @@ import { reviewAccess, type ReviewRequest } from "../shared/access/review";
 import { toWarnings, type AccessResult } from "../shared/access/result";
 import { compareValues, mergeComparisons } from "../shared/access/settings";
 import { describeGains } from "../shared/access/text";
-import { approvalPolicySchema, listKeyIds, type ApprovalPolicy, type Approver } from "./quorum/policy";
+import {
+    approvalPolicySchema,
+    listKeyIds,
+    listPolicyWarnings,
+    type ApprovalPolicy,
+    type Approver,
+} from "./quorum/policy";
 
 /** The inputs of a QuorumPolicy that decide who approves, and who must go on approving. */
 export interface QuorumAccessInputs extends ApprovalPolicy {
@@ -43,7 +49,7 @@ export function reviewApprovers(
     inputs: PlannedInputs<QuorumAccessInputs>,
     lastInputs: unknown,
     now: Date,
-): Pick<CheckResult<QuorumAccessInputs>, "failures" | "note"> {
+): Pick<CheckResult<QuorumAccessInputs>, "failures" | "note" | "warnings"> {
     const { cluster, approvers, approvals, protect = [], allowLockout } = inputs;
     const title = `the quorum of ${cluster === UNKNOWN ? "the cluster" : cluster}`;
     const last = deployedSchema.safeParse(lastInputs).data;
@@ -78,13 +84,17 @@ export function reviewApprovers(
     if (refusal !== undefined) return { failures: [{ property: "approvers", reason: refusal.message }] };
     const needed =
         isKnown<ApprovalPolicy["approvals"]>(approvals) && !hasUnknown(approvers) ? approvals.user : 0;
+    const warnings = quorumResults.flatMap((result) => result.warnings ?? []);
     const note = [
         ...results,
         ...(isSameCluster ? [describeEasierApprovals(title, last, inputs)] : []),
-        ...quorumResults.map(({ warnings = [] }) => ({ warnings })),
+        { warnings: warnings.filter(({ isStanding }) => !isStanding) },
         toWarnings(formatShortfallWarning(before[0], after[0], needed)),
     ];
-    return { failures: [], note };
+    const standing = warnings.filter(({ isStanding }) => isStanding).map(({ text }) => text);
+    const { cluster: _cluster, protect: _protect, allowLockout: _token, ...policy } = inputs;
+    const risks = isKnown<ApprovalPolicy>(policy) ? listPolicyWarnings(policy) : [];
+    return { failures: [], note, warnings: [...risks, ...standing].map((text) => `In ${title}: ${text}`) };
 }
 
 const FEWER = { so: "fewer approvers suffice" };

@@ -25,3 +25,7 @@ export function findChangedProperties<
         return hasUnknown(input) || !(comparators[property] ?? isSameJson)(state[property], input);
     });
 }
+
+export function isUnchanged(inputs: unknown, lastInputs: unknown): boolean {
+    return !hasUnknown(inputs) && isSameJson(inputs, lastInputs);
+}

@@ -36,7 +36,7 @@ export class Declarations {
     public readonly getArrival = memoize(() => new Latch());
     /** The values of secret arguments, which are masked in every note, refusal and error. */
     public readonly secrets = new Set<string>();
-    /** The warnings of checks that have been printed. */
+    /** The warnings that many resources have in common, once they are printed. */
     public readonly warnings = new Set<string>();
     /** Whether a program is running. False in a refresh or a destroy. */
     public hasProgram = false;

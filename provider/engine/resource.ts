@@ -46,8 +46,11 @@ export interface CheckResult<Inputs> {
     readonly declaredInputs?: object;
     /** Lines to print in a preview or a deployment. */
     readonly note?: Message | readonly Message[] | undefined;
-    /** A warning about the inputs. It is printed if they have changed, and once however many resources return it. */
-    readonly warning?: Message | undefined;
+    /**
+     * Warnings about the program, which are stored, and printed when they are new (docs/adr/0116). A type that has any
+     * returns a list from each valid check, and derives it from the inputs and the last inputs alone.
+     */
+    readonly warnings?: readonly string[];
 }
 
 /** Reads a value of the stack's configuration by its full key (`outscale:region`), decrypted. */

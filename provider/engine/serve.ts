@@ -16,14 +16,17 @@ import {
     STACK_INPUT,
     STACK_NAME_SETTING,
     toEngineTypes,
+    WARNINGS_INPUT,
 } from "./engine-names";
 import { trackInFlight } from "./engine-watchdog";
 import { isRefusal, PortcullisError } from "../shared/errors";
 import { locatePage } from "../shared/manual";
+import { isUnchanged } from "./changes";
 import { hasUnknown } from "./inputs";
 import { createLog, markTransient, type WriteLog } from "./log";
 import {
     PartialFailure,
+    UNKNOWN,
     type CheckResult,
     type Context,
     type PlannedInputs,
@@ -33,6 +36,7 @@ import {
 import { buildSecretFlags, listSecretStrings } from "./secret-inputs";
 import { maskArguments, maskError } from "../shared/text/mask-arguments";
 import { formatTruncatedList } from "../shared/text/shorten";
+import { readStoredWarnings } from "./state/stored-warnings";
 import { stabilizeInputs } from "./stable-inputs";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration } from "../catalogue";
 import { fromEngine, toEngine } from "./unknown-sentinels";
@@ -172,7 +176,7 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             // A type that needs the run's other resources or the service defines `checkInRun` in place of `check`.
             const result = await (type.checkInRun?.(programInputs, lastInputs, context()) ??
                 runChecks(type, programInputs, lastInputs, now(), config));
-            const { failures, declaredInputs = result.inputs, note, warning } = result;
+            const { failures, declaredInputs = result.inputs, note, warnings } = result;
             // Keep the known parts of partly unknown inputs the same in the preview and the deployment.
             const inputs = failures.length > 0 ? result.inputs : stabilizeInputs(type.schema, result.inputs);
             if (!hasUnknown(declaredInputs))
@@ -181,13 +185,12 @@ export function createProvider<Inputs extends object, State extends Inputs, Clie
             const isRefused = type.token !== "shared:Refusal" || givenInputs[HINTS_INPUT] === true;
             if (failures.length > 0 && isRefused) markRefusal();
             if (note !== undefined) log(note);
-            const isNew = warning !== undefined && !isUnchanged({ ...inputs, ...secretFlags }, lastInputs);
-            if (isNew && !declared.warnings.has(canonicalJson(warning))) {
-                declared.warnings.add(canonicalJson(warning));
-                log(typeof warning === "string" ? toWarnings([warning]) : warning);
-            }
+            const masked = warnings?.map((text) => maskArguments(text, declared.secrets));
+            log(toWarnings(masked?.filter((text) => !readStoredWarnings(olds).includes(text)) ?? []));
+            // An unknown value may add a warning, which a saved plan must allow.
+            const stored = masked && (hasUnknown(inputs) ? UNKNOWN : JSON.stringify(masked));
             return {
-                inputs: encode({ ...inputs, ...secretFlags }),
+                inputs: encode({ ...inputs, ...secretFlags, [WARNINGS_INPUT]: stored }),
                 // `property` stays empty, because the engine would print the property's value, which may be a secret.
                 failures: formatTruncatedList(failures, ({ property, reason }) => {
                     const text = maskArguments(reason, declared.secrets);
@@ -316,10 +319,6 @@ async function runChecks<Inputs extends object, State extends Inputs, Client>(
     const { inputs, failures } = result;
     if (failures.length > 0 || isUnchanged(inputs, lastInputs)) return result;
     return { ...result, failures: await onMachine.findFailures(inputs) };
-}
-
-function isUnchanged(inputs: object, lastInputs: Props): boolean {
-    return !hasUnknown(inputs) && canonicalJson(inputs) === canonicalJson(lastInputs);
 }
 
 /**

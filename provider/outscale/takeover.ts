@@ -54,7 +54,7 @@ export function withTakeoverCheck<Inputs extends CertificateInputs, State extend
                 context.now(),
                 context.declared,
             );
-            return { ...result, warning: warning ?? result.warning };
+            return { ...result, note: [result.note ?? [], warning ?? []].flat() };
         },
     };
 }

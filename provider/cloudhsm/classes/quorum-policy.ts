@@ -1,7 +1,7 @@
 /** Defines the QuorumPolicy class that Pulumi programs instantiate. */
 import * as pulumi from "@pulumi/pulumi";
 import { DynamicResource } from "../../engine/classes/dynamic";
-import { listPolicyWarnings, type ApprovalPolicy } from "../quorum/policy";
+import type { ApprovalPolicy } from "../quorum/policy";
 import { formatSteps } from "../message-format";
 import { createResourceLog } from "./log";
 import { quoteArgument } from "../../shared/text/naming";
@@ -91,9 +91,6 @@ export class QuorumPolicy extends DynamicResource {
                 ...(requesterMayApprove !== undefined && { requesterMayApprove }),
             }));
         const log = createResourceLog(name, args);
-        this.policy.apply((policy) => {
-            for (const warning of listPolicyWarnings(policy)) log("warn", warning);
-        });
         this.pending.apply(async (pending: string[] | undefined) => {
             if (pending === undefined || pending.length === 0) return;
             if (await pulumi.isSecret(pulumi.output(args.approvers))) {

@@ -1,4 +1,5 @@
 /** Extends ApiAccessPlan for AccountMfa: its check also reads the live account and the last deployment (docs/adr/0022). */
+import { isUnchanged } from "../../engine/changes";
 import { findChangedProperties } from "../../engine/changes";
 import { hasUnknown } from "../../engine/inputs";
 import {
@@ -150,14 +151,18 @@ async function checkPlan(
     const { probe } = facts.ownAccess;
     runState.ownCertificate = probe ?? runState.ownCertificate;
     const declaredInputs = { ...plan.checked, ...(probe && { clientCertificates: [probe] }) };
-    const note = reportPlan(facts, listRuleIds(run), context);
-    const { warning: own, isExpiry = false } = facts.ownAccess;
-    const warning = own && !isExpiry && !context.declared.isDeployment ? { warnings: [own] } : undefined;
-    return { inputs: buildStoredInputs(facts, secrets, context), failures, declaredInputs, note, warning };
+    const stored = buildStoredInputs(facts, secrets, context);
+    const note = reportPlan(facts, !isUnchanged(stored, oldInputs), listRuleIds(run), context);
+    return { inputs: stored, failures, declaredInputs, note };
 }
 
 /** Returns the warnings and notes. The whole table follows the final proof, which an update may not reach. */
-function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: ApiContext): readonly Message[] {
+function reportPlan(
+    facts: PlanFacts,
+    isChange: boolean,
+    ruleIds: ReadonlySet<string>,
+    context: ApiContext,
+): readonly Message[] {
     const { checked, oldInputs, ownAccess } = facts;
     const { confirmedLockouts } = getRunState(context);
     const text = `${CONFIRMED_LOCKOUT}: ${joinNamesTruncated(confirmedLockouts, MAX_NAMES)}, until they use their new certificates. Remove ${nameArgument("allowLockout")} after this deployment.`;
@@ -165,7 +170,7 @@ function reportPlan(facts: PlanFacts, ruleIds: ReadonlySet<string>, context: Api
         ? [formatAdditions(facts, ruleIds)]
         : [
               formatEmptyProtectNote(checked, oldInputs),
-              ownAccess.isExpiry === true && ownAccess.warning
+              (isChange || ownAccess.isExpiry === true) && ownAccess.warning
                   ? { warnings: [ownAccess.warning] }
                   : undefined,
           ];

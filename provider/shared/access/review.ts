@@ -150,7 +150,7 @@ export function passesUnconfirmed(change: ReviewRequest): boolean {
 }
 
 /** A leftover value would confirm the same loss again, once that access has come back. */
-function describeUnusedToken(): string {
+export function describeUnusedToken(): string {
     return `${nameArgument("allowLockout")} is set, but confirms no lock-out in this change. Remove it.`;
 }
 

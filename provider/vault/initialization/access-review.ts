@@ -1,15 +1,20 @@
 /** Compares who can sign in to a cluster with the last finished deployment, and refuses a lock-out (docs/adr/0043). */
 import { z } from "zod";
-import { isSameJson } from "../../engine/changes";
+import { isSameJson, isUnchanged } from "../../engine/changes";
 import { SECRET_INPUTS } from "../../engine/engine-names";
-import { hasUnknown, isKnown } from "../../engine/inputs";
+import { getProperty, hasUnknown, isKnown } from "../../engine/inputs";
 import type { Context, PlannedInputs } from "../../engine/resource";
 import { hideSecretInputs } from "../../engine/secret-gates";
 import { isSecretInput } from "../../engine/secret-inputs";
 import { compareGates, losesEverybody } from "../../shared/access/compare";
 import { rememberDeployer } from "../../shared/access/deployer";
 import { readCondition, type Gate } from "../../shared/access/gate";
-import { reviewAccess, type ReviewRequest, type AccessReview } from "../../shared/access/review";
+import {
+    describeUnusedToken,
+    reviewAccess,
+    type ReviewRequest,
+    type AccessReview,
+} from "../../shared/access/review";
 import { toWarnings, type Message } from "../../shared/access/result";
 import { PortcullisError } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
@@ -40,6 +45,14 @@ export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
     // An adoption's `allowLockout` is for the cluster's roles, which only the update reads.
     const reviewed = inputs.adopt === true ? { ...inputs, allowLockout: undefined } : inputs;
     return reviewGates(describeGates(undefined, inputs), undefined, reviewed, now);
+}
+
+/** Warns of an `allowLockout` that outlasts its change. The review cannot: it runs too late to store a warning. */
+export function listLeftoverWarnings(inputs: Planned, lastInputs: unknown): readonly string[] {
+    const isLeftover = (["allowLockout", "administrators", "node"] as const).every((name) =>
+        isUnchanged(inputs[name] ?? null, getProperty(lastInputs, name) ?? null),
+    );
+    return isLeftover && inputs.allowLockout !== undefined ? [describeUnusedToken()] : [];
 }
 
 /**
@@ -142,7 +155,12 @@ function reviewGates(
         now,
     };
     const getInputName = ({ id }: Gate) => (id === ADMINISTRATORS_GATE ? "administrators" : "node");
-    return reviewAccess(hideSecretInputs(change, getInputName, inputs, state));
+    const review = reviewAccess(hideSecretInputs(change, getInputName, inputs, state));
+    const results = review.results.map(({ warnings = [], ...table }) => ({
+        ...table,
+        warnings: warnings.filter(({ isStanding }) => !isStanding),
+    }));
+    return { ...review, results };
 }
 
 /** A protected caller who has expired must not block the deployments that renew the server, or another caller. */

@@ -5,7 +5,13 @@ import { checkInputs, isKnown } from "../../engine/inputs";
 import { PartialFailure, type Context, type ResourceType } from "../../engine/resource";
 import { isSecretInput, keepSecretFlags } from "../../engine/secret-inputs";
 import { closeAfter, type Session } from "../client/calls";
-import { isHandoverConfirmed, rememberAdministrator, reviewFirstAccess, verifyAccess } from "./access-review";
+import {
+    isHandoverConfirmed,
+    rememberAdministrator,
+    listLeftoverWarnings,
+    reviewFirstAccess,
+    verifyAccess,
+} from "./access-review";
 import { buildExpiryWarning, type Administrator } from "./administrators";
 import type { VaultServer } from "../client/client";
 import { assertSameCluster, assertNoEarlierInitialisation, verifyCluster } from "../client/cluster-identity";
@@ -89,7 +95,8 @@ export const vaultInitialization: ResourceType<
             ...results,
             ...(isFirst && checked.inputs.adopt === true ? [ADOPTION_NOTE] : []),
         ];
-        return { ...checked, inputs: withShareDefaults(checked.inputs), note };
+        const warnings = listLeftoverWarnings(checked.inputs, previousInputs);
+        return { ...checked, inputs: withShareDefaults(checked.inputs), note, warnings };
     },
 
     async verify(state, inputs, context) {

@@ -60,9 +60,11 @@ export const nodeRelease: ResourceType<NodeReleaseInputs, NodeReleaseState, () =
         ]);
         const { architecture, instanceTypes } = checked.inputs;
         if (checked.failures.length > 0) return checked;
-        if (!isKnown(architecture) || !isKnown<readonly string[]>(instanceTypes)) return checked;
-        const warnings = listInstanceTypeWarnings(architecture, instanceTypes);
-        return { ...checked, note: warnings.length === 0 ? undefined : warnings.join("\n") };
+        const areKnown = isKnown(architecture) && isKnown<readonly string[]>(instanceTypes);
+        return {
+            ...checked,
+            warnings: areKnown ? listInstanceTypeWarnings(architecture, instanceTypes) : [],
+        };
     },
 
     async verify(state, inputs, context) {

@@ -150,12 +150,22 @@ const UNWISE: Readonly<Record<string, Bag>> = {
     ProductionVault: {},
     SshCertificates: { extensions: ["permit-ptty"] },
     SshKeyRotation: { keyOptions: "restrict,no-such-option" },
+    VaultAccess: {
+        workloads: {
+            main: {
+                issuer: "https://kubernetes.default.svc.cluster.local",
+                roles: { shop: { namespace: "shop", serviceAccount: "shop", policies: ["reader"] } },
+            },
+        },
+    },
     VaultBackup: { copyTo: { region: "eu-west-3" } },
     VaultCluster: {
         binary: { url: "https://programs.s3.eu-west-3.amazonaws.com/bao.tar.gz", sha256: "ab".repeat(32) },
     },
     VaultPki: { domains: ["com"] },
 };
+
+const WITHOUT_WARNINGS = new Set(["TrustBundle", "VaultMonitoring"]);
 
 describe("an unchanged program", () => {
     test("of AccountMfa prints nothing, and neither do its providers", async () => {
@@ -189,7 +199,7 @@ describe("an unchanged program", () => {
                         retainOnDelete: args === unwise && !(kind in UNWISE),
                     });
                 await run(program);
-                if (args === unwise && kind in UNWISE) expect(listStored()).not.toEqual([]);
+                if (args === unwise) expect(listStored().length === 0).toBe(WITHOUT_WARNINGS.has(kind));
                 expect([...(await run(program, PREVIEW)), ...(await run(program))]).toEqual([]);
             }
         },

@@ -45,6 +45,17 @@ function addComponent(
     state.deployment.resources.push({ urn, type: `portcullis:index:${type}`, outputs });
 }
 
+test("a resource's stored warning is listed, and needs no attention", () => {
+    const state = readReleasedState("readme");
+    const before = chooseExitCode([assess(state)]);
+    const type = "portcullis:vault:NodeRelease";
+    const urn = `urn:pulumi:test::gatehouse::${type}::nodes`;
+    const entry = { urn, type, custom: true, outputs: {}, inputs: { __warnings: '["Too few."]' } };
+    state.deployment.resources.push(entry);
+    expect(assess(state).warnings).toEqual([{ component: "nodes", text: "Too few." }]);
+    expect(chooseExitCode([assess(state)])).toBe(before);
+});
+
 test("a change of roots needs attention until the record from before it is deleted", () => {
     const state = readReleasedState("readme");
     addComponent(state, "OfflineAuthority", "pki");

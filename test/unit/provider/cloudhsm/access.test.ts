@@ -24,6 +24,14 @@ function check(change: object, last: object = deployed): { refusal: string; note
     return { refusal: failures.map(({ reason }) => reason.replace(/\s+/g, " ")).join(), note: toText(note) };
 }
 
+it("too few spare approvers and a leftover `allowLockout` are warnings about the program", () => {
+    const warn = (change: object) => quorumPolicy.check({ ...deployed, ...change }, new Date(), deployed);
+    const { warnings, note } = warn({ allowLockout: "old" });
+    expect(warnings?.join("\n")).toMatch(/^In the quorum of .* need 2 of 3 [^]*confirms no lock-out/);
+    expect(toText(note)).toBe("");
+    expect(warn({ approvers: [...deployed.approvers, dave] }).warnings).toEqual([]);
+});
+
 describe("a change of the approvers", () => {
     it.each<[string, object, RegExp]>([
         ["no change", {}, /^$/],

@@ -253,8 +253,12 @@ describe.each(Object.keys(RESOURCE_TYPES).filter((token) => token !== "shared:Re
             expect(first.failures).toEqual([]);
             expect(Object.keys(first.inputs).sort()).toEqual(Object.keys(subject.inputs()).sort());
             expect(check(first.inputs)).toEqual(first);
-            // The note may differ: only a new or changed gate prints its table.
-            expect({ ...type.check(first.inputs, NOW, first.inputs), note: first.note }).toEqual(first);
+            // The messages may differ: only a new or changed gate prints its table, and `allowLockout` is now left over.
+            expect({
+                ...type.check(first.inputs, NOW, first.inputs),
+                note: first.note,
+                warnings: first.warnings,
+            }).toEqual(first);
             expect(type.diff(state(), first.inputs, NOW)).toMatchObject({ changed: [], replaces: [] });
         });
 

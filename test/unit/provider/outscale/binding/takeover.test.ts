@@ -16,8 +16,8 @@ test.each([
     const { type } = REGISTRY["outscale:AccessKey"];
     const result = await type.checkInRun?.({ adoptId, expirationDate }, {}, startProcess(account).context);
     expect(result?.failures).toEqual([]);
-    expect(toText(result?.warning)).toMatch(expected);
-    expect(toText(result?.warning)).not.toContain(expirationDate.slice(0, 10));
+    expect(toText(result?.note)).toMatch(expected);
+    expect(toText(result?.note)).not.toContain(expirationDate.slice(0, 10));
 });
 
 test.each([

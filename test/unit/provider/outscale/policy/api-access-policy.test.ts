@@ -1,5 +1,6 @@
 /** The ApiAccessPolicy resource against the in-process account: both fields, no obstacle, a call that works, given back. */
 import { beforeAll, describe, expect, test } from "@jest/globals";
+import { toText } from "../../../../support/shared/results";
 import type { OutscaleAccount } from "../../../../../emulators/outscale";
 import {
     apiAccessPolicy,
@@ -387,6 +388,6 @@ test.each([
         await create(account, inputs({ maxAccessKeyExpiration: "60d" }));
         const { type } = REGISTRY["outscale:ApiAccessPolicy"];
         const result = await type.checkInRun?.(given, last, startProcess(account).context);
-        expect(result?.warning ?? "").toMatch(warning);
+        expect(toText(result?.note)).toMatch(warning);
     },
 );

@@ -60,6 +60,14 @@ function preview(state: State, inputs: object, hasProgram = true, context = sign
     return lines.join("\n");
 }
 
+test("an `allowLockout` that outlasts its change is a warning about the program", () => {
+    const inputs = given({ ada: "ada" }, { allowLockout: "old" });
+    const warn = (last: object) => vaultInitialization.check(inputs, new Date(), last).warnings;
+    expect(warn(checkedInputs(inputs))).toEqual([expect.stringContaining("confirms no lock-out")]);
+    expect(warn(checkedInputs(given({ bob: "bob" }, { allowLockout: "old" })))).toEqual([]);
+    expect(preview(deploy({ ada: "ada" }), inputs)).toBe("");
+});
+
 test("the value that confirms the loss of the nodes' sign-in confirms no handover", async () => {
     const state = deploy(
         { ada: "ada" },
