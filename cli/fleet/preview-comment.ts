@@ -141,7 +141,7 @@ function describeProject(
 
 function formatViolation({ level, policy, resource, message }: PlanReview["violations"][number]): string {
     const title = `${formatInlineCode(policy)} (${level}) on ${formatInlineCode(resource)}`;
-    return formatAlert(level === "advisory" ? "WARNING" : "CAUTION", title, message);
+    return formatAlert(level === "mandatory" ? "CAUTION" : "WARNING", title, message);
 }
 
 function formatSummary({ summary }: PlanReview): string {

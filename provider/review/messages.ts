@@ -1,7 +1,7 @@
 /** Sorts a plan's messages into this package's tables, warnings, refusals and other errors. */
 import { parseUrn } from "../engine/engine-names";
 import { parseTable } from "../shared/access/result";
-import { toText, type Properties } from "../shared/grants/stack";
+import { toList, toText, type Properties } from "../shared/grants/stack";
 import { findWarningKind, REFUSED, removeRefused } from "../shared/text/log-entries";
 import { isComponentUrn } from "./own-resources";
 import { removeColorCodes, type PlanMessage } from "./plan-text";
@@ -62,11 +62,11 @@ function parseRefusal(message: PlanMessage): { resource?: string; reason: string
     return thrown === undefined && !isRefusalMessage(message) ? undefined : { reason: thrown ?? error };
 }
 
-/** A `level` of "mandatory" fails the preview, and "advisory" does not. */
-export function toViolation({ enforcementLevel, policyName, resourceUrn, message }: Properties) {
+/** Only a `level` of "mandatory" fails the preview. A violation that has a policy exception is "excepted". */
+export function toViolation({ enforcementLevel, exceptions, policyName, resourceUrn, message }: Properties) {
     const urn = toText(resourceUrn);
     return {
-        level: toText(enforcementLevel),
+        level: toList(exceptions).length > 0 ? "excepted" : toText(enforcementLevel),
         policy: toText(policyName),
         resource: urn === "" || urn.includes("::pulumi:pulumi:Stack::") ? "the stack" : parseUrn(urn).name,
         message: removeColorCodes(toText(message)).trim(),

@@ -133,8 +133,7 @@ export async function runAccount(
             if (event.resOutputsEvent) resourcesDone += 1;
             if (event.diagnosticEvent?.severity === "error") errors.push(event.diagnosticEvent.message);
             else if (event.diagnosticEvent) notes.push(event.diagnosticEvent);
-            if (event.policyEvent?.enforcementLevel === "mandatory")
-                errors.push(describeViolation(event.policyEvent));
+            if (event.policyEvent && isRefusalEvent(event)) errors.push(describeViolation(event.policyEvent));
             else if (event.policyEvent) warn(describeViolation(event.policyEvent));
             if (isRefusalEvent(event)) refusals.push(event);
             options.onProgress?.(resourcesDone);

@@ -1,7 +1,7 @@
 /** Finds the tables of who gains and loses access, and the warnings, among the events of a Pulumi run. */
 import type { DiagnosticEvent, EngineEvent } from "@pulumi/pulumi/automation";
 import { parseResourceName } from "../../../provider/engine/state/exported-state";
-import { isRefusalMessage, MACHINE_WARNING } from "../../../provider/review/messages";
+import { isRefusalMessage, toViolation, MACHINE_WARNING } from "../../../provider/review/messages";
 import { readEvents, removeColorCodes } from "../../../provider/review/plan-text";
 import { reviewPlan } from "../../../provider/review/review-plan";
 import { formatUnread } from "../../../provider/review/verdict";
@@ -30,5 +30,5 @@ export function findWarnings(events: readonly DiagnosticEvent[]): readonly strin
 
 export function isRefusalEvent({ policyEvent, diagnosticEvent }: EngineEvent): boolean {
     const { severity = "", message: text = "", urn = "" } = diagnosticEvent ?? {};
-    return policyEvent?.enforcementLevel === "mandatory" || isRefusalMessage({ severity, text, urn });
+    return toViolation({ ...policyEvent }).level === "mandatory" || isRefusalMessage({ severity, text, urn });
 }

@@ -180,6 +180,10 @@ test.each([
     [{}, "transient"],
     [{ diagnosticEvent: { severity: "info", message: "(Refused by Portcullis.)" } }, "refused"],
     [{ policyEvent: { enforcementLevel: "mandatory", message: "HTTP 503" } }, "refused"],
+    [
+        { policyEvent: { enforcementLevel: "mandatory", message: "No.", exceptions: [{ id: "1" }] } },
+        "transient",
+    ],
 ])("an error that quotes HTTP 503, after %j, is %s", async (event, outcome) => {
     duringOperation = ({ onEvent }) => {
         for (const each of [event, { diagnosticEvent: { severity: "error", message: "HTTP 503" } }])

@@ -187,6 +187,17 @@ describe("the input", () => {
         });
     });
 
+    test("passes a mandatory violation that has a policy exception, as Pulumi does", () => {
+        const policyEvent = {
+            policyName: "closed",
+            enforcementLevel: "mandatory",
+            exceptions: [{ id: "1" }],
+        };
+        expect(reviewText(`${plan}\n${toEvents(READ, { policyEvent })}`).verdict).toBe(
+            reviewText(plan).verdict,
+        );
+    });
+
     test("keeps a secret that `--show-secrets` has revealed", () => {
         const secret = {
             "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
