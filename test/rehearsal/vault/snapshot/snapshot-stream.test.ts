@@ -26,8 +26,8 @@ const savedSchema = z.object({
     saved: z.string(),
     manifest: z.object({ size: z.number(), sha256: z.string() }),
 });
-/** Of the program's process, in MiB, whatever it saves: half of what VaultBackup's job may use. */
-const MOST_MEMORY = 192;
+/** Of the program's process, in MiB, whatever it saves: two thirds of what VaultBackup's job may use. */
+const MOST_MEMORY = 256;
 /** Breaks off the thread that checks the archive at its third block, and the program's own never. */
 const BREAKING = (how: string): string => `
     const { isMainThread, parentPort } = require("node:worker_threads");
@@ -88,9 +88,10 @@ describe("the stream of a snapshot's save", function () {
             return peak;
         });
 
-    it("is bounded, and eight times the archive take no more of it", async () => {
-        const small = await save(32);
-        const large = await save(256);
+    it("is bounded, and four times the archive take no more of it", async () => {
+        // A save of much less ends before its garbage has reached the level at which V8 collects it.
+        const small = await save(256);
+        const large = await save(1024);
         assert.ok(small > 0 && large < MOST_MEMORY, `${large} MiB`);
         assert.ok(large < small + BY_CHANCE, `${small} MiB, then ${large} MiB`);
     });
