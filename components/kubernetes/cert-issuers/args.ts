@@ -7,7 +7,7 @@ import type { JwtAuthArgs } from "../../vault/jwt-auth";
 
 /** cert-manager, installed with its Helm chart. */
 export interface CertManagerChartArgs {
-    /** The version of the chart and of cert-manager, 1.12 or later. Default: "v1.21.3". */
+    /** The version of the chart and of cert-manager, 1.12 or later. Default: "v1.21.4". */
     version?: string;
     /** The namespace to create and install cert-manager in. Default: "cert-manager". */
     namespace?: string;

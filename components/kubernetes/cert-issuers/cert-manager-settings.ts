@@ -8,7 +8,7 @@ import { isObject } from "../../shared/arguments/type-guards";
 import { namespaceField, serviceAccountField } from "../api/fields";
 import type { CertManagerChartArgs, ExistingCertManagerArgs } from "./args";
 
-export const DEFAULT_VERSION = "v1.21.3";
+export const DEFAULT_VERSION = "v1.21.4";
 const CHART_ACCOUNT = "cert-manager";
 
 /** Both forms of `certManager` in one type. With `existingVersion`, the chart's properties are ignored. */
@@ -17,7 +17,7 @@ type ParsedManager = Settings<CertManagerArgs, typeof certManagerSchema>;
 type ChartValues = Readonly<Record<string, unknown>>;
 
 export interface CertManagerSettings {
-    /** The minor version: 21 for "v1.21.3". */
+    /** The minor version: 21 for "v1.21.4". */
     readonly minor: number;
     readonly version: string;
     readonly namespace: string;

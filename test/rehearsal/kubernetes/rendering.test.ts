@@ -286,7 +286,7 @@ describe("rendering for Argo CD and Flux, with the real provider", function () {
                 {},
                 options(),
             );
-            const chart = { chart: "cert-manager", version: "v1.21.3", repositoryOpts: { repo }, values };
+            const chart = { chart: "cert-manager", version: "v1.21.4", repositoryOpts: { repo }, values };
             const place = { name: "cert-manager", namespace: "cert-manager", createNamespace: true };
             new Release("certs-cert-manager", { ...chart, ...place }, { parent });
             return Promise.resolve();

@@ -7,7 +7,7 @@ import { hashFolder, ensureCached } from "../shared/program-cache";
 import { findFreePorts, startServer } from "../shared/server";
 
 /** Must match the version in `cert-manager/programs/go.mod`. */
-export const CERT_MANAGER_VERSION = "1.21.3";
+export const CERT_MANAGER_VERSION = "1.21.4";
 const NAME = "cert-manager";
 const GO_MODULE = join(__dirname, "cert-manager", "programs");
 

@@ -85,7 +85,7 @@ test("by the chart, with a role of its own and an issuer for Vault in a namespac
     expect(inputsOf(found, "certs-cert-manager")).toMatchObject({
         name: "cert-manager",
         chart: "cert-manager",
-        version: "v1.21.3",
+        version: "v1.21.4",
         namespace: "cert-manager",
         createNamespace: true,
         repositoryOpts: { repo: "https://charts.jetstack.io" },
@@ -180,7 +180,7 @@ test("what uses the namespace comes after the chart that makes it, and of one th
     const { issuers: byChart } = await declare({ certManager: { namespace: "certificates" } });
     expect(await settled(byChart.namespace)).toBe("certificates");
     expect(await needs(byChart)).toEqual(["Release"]);
-    const { issuers: existing } = await declare({ certManager: { existingVersion: "v1.21.3" } });
+    const { issuers: existing } = await declare({ certManager: { existingVersion: "v1.21.4" } });
     expect(await settled(existing.namespace)).toBe("cert-manager");
     expect(await needs(existing)).toEqual([]);
 });
@@ -239,7 +239,7 @@ test("alerts are in cert-manager's namespace, after the chart that makes it, abo
 
 test("a Gateway takes an issuer as it is, and refuses what that one does not issue", async () => {
     const { issuers } = await declare({
-        certManager: { existingVersion: "v1.21.3" },
+        certManager: { existingVersion: "v1.21.4" },
         vault: { vault: { ...VAULT, limits: { domains: ["priv.example.org"], allowWildcards: false } } },
     });
     const { vault } = issuers.issuers;

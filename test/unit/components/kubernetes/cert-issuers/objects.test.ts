@@ -198,7 +198,7 @@ describe("the chart's values", () => {
             refusals({ enableListenerSets: true, ...args }).map((line) => line.split(":")[0]);
         expect(faults({})).toEqual([]);
         expect(faults({ certManager: { version: "v1.19.2" } })).toEqual(["enableListenerSets"]);
-        expect(faults({ certManager: { existingVersion: "v1.21.3" } })).toEqual([]);
+        expect(faults({ certManager: { existingVersion: "v1.21.4" } })).toEqual([]);
         expect(faults({ enableGatewayApi: false })).toEqual(["enableListenerSets"]);
     });
 
@@ -208,7 +208,7 @@ describe("the chart's values", () => {
             resolveCertManager(parseIssuers("certs", { certManager }).certManager);
         expect(resolve({ values })).toEqual({
             minor: 21,
-            version: "v1.21.3",
+            version: "v1.21.4",
             namespace: "cert-manager",
             serviceAccount: "cert-manager",
             resourceNamespace: "cert-manager",

@@ -8,17 +8,17 @@ describe("refused, with what to do", () => {
         [
             "no version",
             { certManager: { version: "latest" } },
-            'certManager.version: Unsupported cert-manager version "latest". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
+            'certManager.version: Unsupported cert-manager version "latest". Use 1.12 or later, with all three numbers, such as "v1.21.4".',
         ],
         [
             "a version before service accounts",
             { certManager: { version: "v1.11.0" } },
-            'certManager.version: Unsupported cert-manager version "v1.11.0". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
+            'certManager.version: Unsupported cert-manager version "v1.11.0". Use 1.12 or later, with all three numbers, such as "v1.21.4".',
         ],
         [
             "a version of two numbers",
             { certManager: { version: "1.21" } },
-            'certManager.version: Unsupported cert-manager version "1.21". Use 1.12 or later, with all three numbers, such as "v1.21.3".',
+            'certManager.version: Unsupported cert-manager version "1.21". Use 1.12 or later, with all three numbers, such as "v1.21.4".',
         ],
         [
             "alerts about issuers of which cert-manager tells nothing",
@@ -37,7 +37,7 @@ describe("refused, with what to do", () => {
         ],
         [
             "no service account's name",
-            { certManager: { existingVersion: "v1.21.3", serviceAccount: "" } },
+            { certManager: { existingVersion: "v1.21.4", serviceAccount: "" } },
             "certManager.serviceAccount: Invalid service account name. Use lower-case letters, digits and hyphens.",
         ],
         [
