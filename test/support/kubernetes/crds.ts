@@ -86,7 +86,7 @@ const CERTIFICATES: readonly Release[] = [
             "acme.cert-manager.io_challenges.yaml":
                 "dff7542a2ee6581e3963a076410212ad3207201b70df8a328aa50826d569161c",
             "cert-manager.io_certificates.yaml":
-                "d9b9fc3e214fcfb920b82fe07e91fcb527d2920ddd29fcd0c6fa6c18399408a2",
+                "2fe33243e28d95542538a914509f3d096da0b93f39de2567540aca642c4531d3",
             "cert-manager.io_clusterissuers.yaml":
                 "30008001b78aafb8e110af61359561104b5fafc3a4dc6ac0013245d0ee3fe4ca",
             "cert-manager.io_issuers.yaml":
