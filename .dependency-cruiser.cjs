@@ -72,21 +72,17 @@ const neighbours = CAPABILITIES.map((capability) => ({
     },
 }));
 
-/** Within components/shared, each of these imports only those before it. The other files come after `state`. */
-const SHARED_ORDER = ["arguments/", "(output-dependencies|warn|guard)[.]ts", "state/"];
-const sharedOrder = [
-    ...SHARED_ORDER.map((part, index) => ({
-        from: { path: `^components/shared/${part}` },
-        to: {
-            path: "^components/shared/",
-            pathNot: SHARED_ORDER.slice(0, index + 1).map((each) => `^components/shared/${each}`),
-        },
-    })),
-    {
-        from: { path: "^components/shared/", pathNot: "^components/shared/access/" },
-        to: { path: "^components/shared/(access/|component[.]ts)" },
+/** Within components/shared, each folder imports only those before it. The two base classes come last. */
+const SHARED_ORDER = ["arguments", "pulumi", "state", "children", "aws", "kubernetes", "grants", "access"];
+const sharedOrder = SHARED_ORDER.map((folder, index) => ({
+    name: "shared-components-import-one-way",
+    severity: "error",
+    from: { path: `^components/shared/${folder}/` },
+    to: {
+        path: "^components/shared/",
+        pathNot: `^components/shared/(${SHARED_ORDER.slice(0, index + 1).join("|")})/`,
     },
-].map((rule) => ({ name: "shared-components-import-one-way", severity: "error", ...rule }));
+}));
 
 module.exports = {
     forbidden: [

@@ -1,9 +1,9 @@
 /** Looks up the objects of a gate's grants in AWS, with the provider's functions. */
 import { memoize } from "../../provider/shared/memo";
 import { shellQuote } from "../../provider/shared/text/shell-quote";
-import { isSameObject, type FoundGrant, type GrantKind, type Service } from "../shared/access/services";
-import { ignoreNotFound } from "../shared/adoption";
-import { createAwsLoader, isAwsVersionAtLeast } from "../shared/aws";
+import { isSameObject, type FoundGrant, type GrantKind, type Service } from "../shared/grants/services";
+import { ignoreNotFound } from "../shared/aws/adoption";
+import { createAwsLoader, isAwsVersionAtLeast } from "../shared/pulumi/aws";
 
 const COMPONENT = "This component";
 const aws = createAwsLoader(COMPONENT);

@@ -1,9 +1,9 @@
 /** Keeps a service account that a component has created, once the program says that it exists already. */
 import type * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../shared/arguments/type-guards";
-import type { ServiceAccountName } from "../shared/iam/policies";
-import { createKubernetesLoader } from "../shared/kubernetes";
-import type { DeployedContext } from "../shared/labels";
+import type { ServiceAccountName } from "../shared/aws/policies";
+import { createKubernetesLoader } from "../shared/pulumi/kubernetes";
+import type { DeployedContext } from "../shared/children/context";
 
 /**
  * Pulumi would delete a deployed account that is no longer declared. So it stays in the state, with options under which

@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { listClauses } from "../../provider/shared/iam/clauses";
 import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
 import type { ReadValue } from "../shared/access/setting-values";
-import type { PolicyDocument } from "../shared/iam/policies";
+import type { PolicyDocument } from "../shared/aws/policies";
 
 export interface WorkloadRole {
     readonly trustPolicy: pulumi.Output<PolicyDocument>;

@@ -1,9 +1,10 @@
 /** Notes that a deployment stores a new object without waiting for its controller. */
 import type * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
-import { readObjectName, type DeployedContext } from "../shared/labels";
-import { isRenderingYaml } from "../shared/rendering";
-import { inform } from "../shared/warn";
+import { readObjectName } from "../shared/children/labels";
+import type { DeployedContext } from "../shared/children/context";
+import { isRenderingYaml } from "../shared/kubernetes/rendering";
+import { inform } from "../shared/pulumi/warn";
 import { formatDescribeCommand } from "./readiness";
 
 export function noteUnverified(

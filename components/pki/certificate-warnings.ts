@@ -1,6 +1,6 @@
 /** Prints the warnings about the certificates in a component's arguments. */
 import * as pulumi from "@pulumi/pulumi";
-import { warn } from "../shared/warn";
+import { warn } from "../shared/pulumi/warn";
 import { listRegisteredTrust } from "./stack-trust";
 import { tryReadBundle, withoutTrustedBlocks } from "../../provider/pki/x509/file-formats";
 import { parseCertificate, type ParsedCertificate } from "../../provider/pki/x509/parsed-certificate";

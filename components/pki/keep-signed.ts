@@ -3,7 +3,7 @@ import { getMocks } from "../../provider/engine/classes/internals";
 import { mayGoWithoutState } from "../../provider/engine/engine-names";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isObject } from "../shared/arguments/type-guards";
-import type { DeployedContext } from "../shared/labels";
+import type { DeployedContext } from "../shared/children/context";
 import { locatePage } from "../../provider/shared/manual";
 import { getNaming, nameArgument } from "../../provider/shared/text/naming";
 

@@ -10,7 +10,7 @@ import { readCondition, type Condition, type Entry, type Gate } from "../../prov
 import { tryParseJson } from "../../provider/shared/json";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedChild } from "../shared/state/find-deployment";
-import type { ArnScope } from "../shared/iam/policies";
+import type { ArnScope } from "../shared/aws/policies";
 import { nameArgument, quoteArgument } from "../../provider/shared/text/naming";
 
 /** The IAM roles in `callers` or `readers`. */

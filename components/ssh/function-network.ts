@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders } from "../../provider/engine/classes/engine";
 import { valueIfKnown } from "../shared/arguments/plain-values";
-import { NetworkReader } from "../shared/vpc/lookups";
-import { listRouteWarnings } from "../shared/vpc/routes";
-import { warn } from "../shared/warn";
+import { NetworkReader } from "../shared/aws/vpc-lookups";
+import { listRouteWarnings } from "../shared/aws/vpc-routes";
+import { warn } from "../shared/pulumi/warn";
 import type { Aws } from "./packaged-function";
 
 interface NetworkArgs {

@@ -1,6 +1,6 @@
 /** Builds the IAM policies that SshKeyRotation and SshCertificates share, mostly for their Lambda functions. */
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import { policyDocument, type ArnScope, type PolicyDocument, type Statement } from "../shared/iam/policies";
+import { policyDocument, type ArnScope, type PolicyDocument, type Statement } from "../shared/aws/policies";
 
 export function buildLambdaTrustPolicy(): PolicyDocument {
     return policyDocument([

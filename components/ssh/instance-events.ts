@@ -4,9 +4,9 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import * as pulumi from "@pulumi/pulumi";
 import { buildInstanceEventPattern } from "../../workloads/ssh/workers/instance-events";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import { listDependencies, type Children } from "../shared/chain";
-import type { ComponentContext } from "../shared/component-context";
-import { createRolePolicy } from "../shared/iam/role";
+import { listDependencies, type Children } from "../shared/pulumi/chain";
+import type { ComponentContext } from "../shared/children/context";
+import { createRolePolicy } from "../shared/aws/role";
 import { buildQueuePolicy, buildReceivePolicy } from "./function-policies";
 import type { Aws } from "./packaged-function";
 

@@ -10,15 +10,14 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Queue } from "@pulumi/aws/sqs/queue";
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../provider/shared/errors";
-import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/aws";
+import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/pulumi/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
-import type { PolicyDocument } from "../shared/iam/policies";
-import { listDependencies, type Children } from "../shared/chain";
-import { GrantOrder } from "../shared/completion";
-import type { ComponentContext } from "../shared/component-context";
-import type { InputGate } from "../shared/guard";
-import { createRole, createRolePolicy } from "../shared/iam/role";
-import type { DeployedContext } from "../shared/labels";
+import type { PolicyDocument } from "../shared/aws/policies";
+import { listDependencies, type Children } from "../shared/pulumi/chain";
+import { GrantOrder } from "../shared/children/completion";
+import type { InputGate } from "../shared/pulumi/guard";
+import { createRole, createRolePolicy } from "../shared/aws/role";
+import type { ComponentContext, DeployedContext } from "../shared/children/context";
 
 /** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */
 export type Aws = ReturnType<typeof createAwsLoader>;

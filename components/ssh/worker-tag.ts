@@ -6,12 +6,12 @@ import { mayGoWithoutState, WITHOUT_STATE } from "../../provider/engine/engine-n
 import { parseAttempt } from "../../provider/shared/access/attempt";
 import { readCondition } from "../../provider/shared/access/gate";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import type { DeployedContext } from "../shared/labels";
+import type { DeployedContext } from "../shared/children/context";
 import type { DeployedChild } from "../shared/state/find-deployment";
-import { warnNow } from "../shared/warn";
+import { warnNow } from "../shared/pulumi/warn";
 import { parseJsonOutput, readDeployedRollouts } from "./access";
 import { nameArgument } from "../../provider/shared/text/naming";
-import { refuseArgument } from "../shared/guard";
+import { refuseArgument } from "../shared/pulumi/guard";
 
 /** The tag of the machines that a component manages. */
 export interface SshWorkerTag {

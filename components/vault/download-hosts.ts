@@ -1,6 +1,6 @@
 /** Works out from its URL where a node or a drill must connect for a download. */
 import { isIPv4 } from "node:net";
-import type { Destination } from "../shared/vpc/network";
+import type { Destination } from "../shared/aws/vpc-network";
 import { S3_URL_PATTERN, toS3Url } from "./s3-downloads";
 
 /** The makers' hosts, and public hosting. Any other name may be an internal mirror's. */

@@ -7,8 +7,8 @@ import {
     VaultInitialization,
     type VaultInitializationArgs,
 } from "../../provider/vault/classes/initialization";
-import type { Context } from "../shared/component";
-import { withoutDependencies } from "../shared/output-dependencies";
+import type { Context } from "../shared/children/context";
+import { withoutDependencies } from "../shared/pulumi/output-dependencies";
 import type { VaultCluster } from "./vault-cluster/vault-cluster";
 import { loadVault } from "./vault-pki/vault";
 

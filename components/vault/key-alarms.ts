@@ -1,13 +1,13 @@
 /** Reports to an SNS topic that a KMS key of VaultCluster or VaultBackup becomes unusable, or may have new users. */
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
-import { parseKmsKeyId } from "../shared/adoption";
+import { parseKmsKeyId } from "../shared/aws/adoption";
 import { topicArnField } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
 import { TOPIC_ARN } from "../shared/arguments/aws-fields";
-import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/event-rules";
-import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam/policies";
-import { withMockFallback } from "../shared/mock-fallback";
+import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/aws/event-rules";
+import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
+import { withMockFallback } from "../shared/pulumi/mock-fallback";
 import type { VaultAlarmsArgs } from "./alarm-args";
 
 export const alarmsSchema = schemaFor<VaultAlarmsArgs>().fields({ topicArn: topicArnField });

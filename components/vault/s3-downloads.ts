@@ -1,5 +1,5 @@
 /** Defines the s3:// URLs from which nodes and drills download programs, and the policy that allows it. */
-import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/iam/policies";
+import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
 
 const S3_SCHEME = "s3://";
 

@@ -52,7 +52,7 @@ function parseRefusal(message: PlanMessage): { resource?: string; reason: string
     // A resource's name may contain quotes and line breaks.
     const [, type = "", name = "", reason] =
         /^(\S+) resource '([^]+?)' has a problem:\s+([^]+)$/.exec(error) ?? [];
-    // A component refuses through a child called `<component>-check`. Source: components/shared/guard.ts.
+    // A component refuses through a child called `<component>-check`. Source: components/shared/pulumi/guard.ts.
     if (reason !== undefined)
         return { resource: type.endsWith("shared:Refusal") ? name.replace(/-check$/, "") : name, reason };
     // Node prints what a constructor throws after the error's class, and above its stack trace.

@@ -1,6 +1,6 @@
 /** Constructs a component from awaited Pulumi outputs, and restores their lost dependencies and secrecy. */
 import * as pulumi from "@pulumi/pulumi";
-import { warn } from "../../components/shared/warn";
+import { warn } from "../../components/shared/pulumi/warn";
 import type { ResolvedArgs } from "./arguments";
 import {
     markSecretsInEntries,

@@ -1,8 +1,7 @@
 /** Defines the context that FederatedCredentials passes to the functions that create its children. */
 import type { CustomResourceOptions } from "@pulumi/pulumi";
-import type { ComponentContext } from "../../shared/component-context";
-import type { InputGate } from "../../shared/guard";
-import type { DeployedContext } from "../../shared/labels";
+import type { InputGate } from "../../shared/pulumi/guard";
+import type { ComponentContext, DeployedContext } from "../../shared/children/context";
 
 /** A managed policy, or an inline one. */
 export type RolePolicy = { readonly arn: unknown } | { readonly name: string };

@@ -9,7 +9,7 @@ import { allowsAction } from "../../../provider/shared/access/rights";
 import { passesUnconfirmed } from "../../../provider/shared/access/review";
 import type { Answer, DeployerLookup } from "../../shared/access/deployer";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { changesIdentityProvider } from "./access";
 import { aws } from "./aws";
 import { quoteArgument } from "../../../provider/shared/text/naming";

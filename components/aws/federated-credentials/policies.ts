@@ -5,7 +5,7 @@ import {
     type NotActionStatement,
     type PolicyDocument,
     type Statement,
-} from "../../shared/iam/policies";
+} from "../../shared/aws/policies";
 import { parseClauses, toIamCondition } from "../../../provider/shared/access/statements/conditions";
 import { PortcullisError } from "../../../provider/shared/errors";
 import type { FederatedRoleArgs, SamlTrustArgs } from "./args";

@@ -4,9 +4,8 @@ import { canRunProviders, hasTestingMocks } from "../../../provider/engine/class
 import { formatField } from "../../../provider/shared/access/table";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { ComponentContext } from "../../shared/component-context";
-import type { Guard } from "../../shared/guard";
-import type { DeployedContext } from "../../shared/labels";
+import type { Guard } from "../../shared/pulumi/guard";
+import type { ComponentContext, DeployedContext } from "../../shared/children/context";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { resolvePlanned } from "../../shared/arguments/planned-values";

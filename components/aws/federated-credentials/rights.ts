@@ -34,7 +34,7 @@ import { memoizeWeak } from "../../../provider/shared/memo";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { isObject } from "../../shared/arguments/type-guards";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import type { StackPolicy } from "../../shared/state/stack-policies";
 import type { RoleSettings } from "./schema";

@@ -3,7 +3,7 @@ import { hasUnknown } from "../../../provider/engine/inputs";
 import { mapValues } from "../../../provider/shared/group-by";
 import { isObject } from "../../shared/arguments/type-guards";
 import { ifKnown, isGiven, knownEntries } from "../../shared/arguments/rules";
-import type { PolicyDocument } from "../../shared/iam/policies";
+import type { PolicyDocument } from "../../shared/aws/policies";
 import type { TrustedProvider } from "./access";
 import type { FederatedCredentialsArgs, FederatedRoleArgs, OidcTrustArgs, SamlTrustArgs } from "./args";
 import { nameProvider } from "./deployed-access";

@@ -18,10 +18,10 @@ import { checkClusterInputs } from "./inputs";
 import { planCluster, type ClusterStage, type ClusterPlan } from "./plan";
 import { createClusterSchema } from "./schema";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { inform, warn, warnNow } from "../../shared/warn";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { inform, warn, warnNow } from "../../shared/pulumi/warn";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { lookUpInAws } from "../../aws/look-up-grants";
-import { GateComponent } from "../../shared/access/gate-component";
+import { GateComponent } from "../../shared/gate-component";
 
 /**
  * A CloudHSM cluster in FIPS mode, with HSMs in several zones. AWS requires people to initialise and activate a cluster by hand,

@@ -2,9 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { createInputGate, type InputGate } from "../../shared/guard";
+import { createInputGate, type InputGate } from "../../shared/pulumi/guard";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { assertSafeRename, type DeployedContext } from "../../shared/labels";
+import { assertSafeRename } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { readLastOutputs } from "../../shared/state/read-state";
 import { assumeDeployedSubnets, findDestructiveChanges, placeHsms, readDeployedSubnets } from "./deployed";
 import { assertHsmsCurrent } from "./live-hsms";

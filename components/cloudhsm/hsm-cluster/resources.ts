@@ -2,8 +2,8 @@
 import type { Cluster } from "@pulumi/aws/cloudhsmv2/cluster";
 import type { Hsm } from "@pulumi/aws/cloudhsmv2/hsm";
 import type * as pulumi from "@pulumi/pulumi";
-import { createLabelAliases, type DeployedContext } from "../../shared/labels";
-import type { ComponentContext } from "../../shared/component-context";
+import { createLabelAliases } from "../../shared/children/labels";
+import type { ComponentContext, DeployedContext } from "../../shared/children/context";
 import { CLIENT_PREFIX } from "./access";
 import { aws } from "./aws";
 import { PROTECTED_HSMS } from "./deployed";

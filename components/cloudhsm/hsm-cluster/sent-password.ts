@@ -6,7 +6,7 @@
 import type { CustomKeyStore } from "@pulumi/aws/kms/customKeyStore";
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
-import type { ComponentContext } from "../../shared/component-context";
+import type { ComponentContext } from "../../shared/children/context";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 
 const SUFFIX = "sent-password";

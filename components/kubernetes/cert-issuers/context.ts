@@ -1,7 +1,7 @@
 /** Declares the context that the CertIssuers component passes to the functions that create its resources. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { InputGate } from "../../shared/guard";
-import type { DeployedContext } from "../../shared/labels";
+import type { InputGate } from "../../shared/pulumi/guard";
+import type { DeployedContext } from "../../shared/children/context";
 import type { CertIssuersArgs } from "./args";
 import type { CertManagerSettings } from "./cert-manager-settings";
 

@@ -1,18 +1,19 @@
 /** Creates the IAM role that cert-manager uses for Route 53 DNS challenges, and lets cert-manager assume it. */
 import * as pulumi from "@pulumi/pulumi";
-import { createAwsLoader } from "../../shared/aws";
+import { createAwsLoader } from "../../shared/pulumi/aws";
 import {
     irsaTrustPolicy,
     podIdentityTrustPolicy,
     type PolicyDocument,
     type ServiceAccountName,
-} from "../../shared/iam/policies";
-import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
+} from "../../shared/aws/policies";
+import { readObjectName, assertSafeRename } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { getDnsServiceAccount } from "./issuers/acme";
 import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
-import { createRole, createRolePolicy } from "../../shared/iam/role";
+import { createRole, createRolePolicy } from "../../shared/aws/role";
 import type { WorkloadRole } from "../role-gains";
 import { spellArgument } from "../../../provider/shared/text/naming";
 

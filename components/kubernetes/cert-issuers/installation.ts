@@ -2,9 +2,9 @@
 import type { Release } from "@pulumi/kubernetes/helm/v3/release";
 import * as pulumi from "@pulumi/pulumi";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import { refuseArgument } from "../../shared/guard";
+import { refuseArgument } from "../../shared/pulumi/guard";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import type { BaseContext, Installation } from "./context";
 import { kubernetes } from "./kubernetes";
 import {

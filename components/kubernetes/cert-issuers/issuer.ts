@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
-import { refuseArgument } from "../../shared/guard";
+import { refuseArgument } from "../../shared/pulumi/guard";
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
 import type { KubernetesObject } from "../api/object";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { inform, warnNow } from "../../shared/warn";
+import { inform, warnNow } from "../../shared/pulumi/warn";
 import {
     describeWait,
     formatDescribeCommand,

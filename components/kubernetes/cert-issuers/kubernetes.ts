@@ -1,4 +1,4 @@
 /** Loads modules of @pulumi/kubernetes on demand for the CertIssuers component. */
-import { createKubernetesLoader } from "../../shared/kubernetes";
+import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
 
 export const kubernetes = createKubernetesLoader("CertIssuers");

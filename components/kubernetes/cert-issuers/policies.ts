@@ -1,6 +1,6 @@
 /** Builds the IAM policy that lets cert-manager answer ACME DNS challenges in one Route 53 hosted zone. */
 import type { ResolvedAcmeArgs } from "./issuers/acme";
-import { policyDocument, type PolicyDocument } from "../../shared/iam/policies";
+import { policyDocument, type PolicyDocument } from "../../shared/aws/policies";
 
 /**
  * Allows writing only TXT records in the hosted zone. Unless `followCnames` is set, only the challenge names of `zones`

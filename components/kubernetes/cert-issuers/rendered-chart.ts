@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { report } from "../../shared/warn";
+import { report } from "../../shared/pulumi/warn";
 import { NO_SUBSTITUTION } from "../alerts";
 import type { BaseContext } from "./context";
 import { kubernetes } from "./kubernetes";

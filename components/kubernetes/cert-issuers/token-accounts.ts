@@ -2,8 +2,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import type { ServiceAccountName } from "../../shared/iam/policies";
-import { createLabelAliases } from "../../shared/labels";
+import type { ServiceAccountName } from "../../shared/aws/policies";
+import { createLabelAliases } from "../../shared/children/labels";
 import { dependOnInstallation, type IssuersContext } from "./context";
 import { retainDeployedAccount } from "../existing-account";
 import { DNS_ACCOUNT_SUFFIX } from "./identity";

@@ -1,7 +1,7 @@
 /** Warns about arguments of CertIssuers that are unwise, or that only work with a setting of an existing cert-manager. */
 import type * as pulumi from "@pulumi/pulumi";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import { findSignPathRisk } from "../api/vault-paths";
 import { AMBIENT_FLAG } from "./cert-manager-settings";
 import { mapInput } from "./inputs";

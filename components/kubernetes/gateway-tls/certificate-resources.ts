@@ -4,10 +4,10 @@ import { z } from "zod";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { isDeferred } from "../../shared/arguments/type-guards";
-import { refuseArgument } from "../../shared/guard";
-import type { DeployedContext } from "../../shared/labels";
-import { isRenderingYaml } from "../../shared/rendering";
-import { inform, warnNow } from "../../shared/warn";
+import { refuseArgument } from "../../shared/pulumi/guard";
+import type { DeployedContext } from "../../shared/children/context";
+import { isRenderingYaml } from "../../shared/kubernetes/rendering";
+import { inform, warnNow } from "../../shared/pulumi/warn";
 import {
     describeRetry,
     describeWait,

@@ -3,11 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { compareWithChildren, reportGains } from "../../shared/access/gains";
-import { isUpserting } from "../../shared/cluster/existing-objects";
-import { checkWhenKnown, createInputGate } from "../../shared/guard";
-import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
-import { isRenderingYaml } from "../../shared/rendering";
-import { report, warn } from "../../shared/warn";
+import { isUpserting } from "../../shared/kubernetes/existing-objects";
+import { checkWhenKnown, createInputGate } from "../../shared/pulumi/guard";
+import { readObjectName, assertSafeRename } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
+import { isRenderingYaml } from "../../shared/kubernetes/rendering";
+import { report, warn } from "../../shared/pulumi/warn";
 import type { GatewayTlsArgs } from "./args";
 import {
     checkModes,

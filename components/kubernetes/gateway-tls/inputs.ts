@@ -3,11 +3,11 @@
  * that an unknown argument leaves the rest of a preview known (docs/adr/0030).
  */
 import * as pulumi from "@pulumi/pulumi";
-import type { InputGate } from "../../shared/guard";
+import type { InputGate } from "../../shared/pulumi/guard";
 import { isDeferred } from "../../shared/arguments/type-guards";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { addRoutingLabels, type AlertRuleArgs, buildRuleMetadata } from "../alerts";
-import { withoutDependencies } from "../../shared/output-dependencies";
+import { withoutDependencies } from "../../shared/pulumi/output-dependencies";
 import { buildCertificateAlerts } from "./alerts";
 import type { CertificateArgs, IssuerArgs, ListenerArgs, RouteArgs } from "./args";
 import { resolveCertificate, listMonitoredCertificates } from "./certificates";

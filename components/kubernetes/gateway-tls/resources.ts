@@ -1,8 +1,8 @@
 /** Declares one Kubernetes object of GatewayTls as a Pulumi resource. */
 import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../shared/arguments/plain-values";
-import { createKubernetesLoader } from "../../shared/kubernetes";
-import { findDependencies } from "../../shared/output-dependencies";
+import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
+import { findDependencies } from "../../shared/pulumi/output-dependencies";
 import type { GatewayTlsSettings } from "./checks/gateway-schema";
 import type { ObjectInputs } from "./inputs";
 

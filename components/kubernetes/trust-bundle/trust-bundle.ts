@@ -1,9 +1,10 @@
 /** Defines the TrustBundle component, which distributes root certificates in Kubernetes through trust-manager. */
 import * as pulumi from "@pulumi/pulumi";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
-import { createInputGate } from "../../shared/guard";
-import { createKubernetesLoader } from "../../shared/kubernetes";
-import { assertSafeRename, readObjectName, type DeployedContext } from "../../shared/labels";
+import { createInputGate } from "../../shared/pulumi/guard";
+import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
+import { assertSafeRename, readObjectName } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
 import { compareBundle } from "./gains";

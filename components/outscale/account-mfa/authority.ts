@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError, tryOrUndefined } from "../../../provider/shared/errors";
 import { CertificateAuthority, type KeyFileArgs } from "../../../provider/pki/classes/certificate-authority";
 import { keyMatchesCertificate } from "../../../provider/pki/x509/keys";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import type { GivenAuthorityArgs, MadeAuthorityArgs } from "./args";
 import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";

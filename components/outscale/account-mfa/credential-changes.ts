@@ -16,7 +16,7 @@ import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate"
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
-import { report } from "../../shared/warn";
+import { report } from "../../shared/pulumi/warn";
 import { listGenerations } from "./authority";
 import { findPolicy, isSessionDeployed, wantsSession } from "./outputs/pending-session";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";

@@ -4,7 +4,7 @@ import type { Hints } from "../../../provider/outscale/mfa/hints";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { registerComponent } from "./aliases";
 import { describeDeployed } from "./outputs/deployed-children";

@@ -5,7 +5,7 @@ import { RESOURCE_TYPES } from "../../../provider/catalogue";
 import { collectStrings } from "../../../provider/engine/classes/argument-strings";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { AccountMfaArgs } from "./args";
-import { withTransformation } from "../../shared/transformations";
+import { withTransformation } from "../../shared/pulumi/transformations";
 
 /** Keys, passwords and certificates are in no message and no summary, so the provider need not look for them. */
 const NEVER_QUOTED = /Pems?$|^(password|secretKey|certificates)$/;

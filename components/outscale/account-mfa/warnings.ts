@@ -7,7 +7,7 @@ import { collectSettingsWarnings } from "../../../provider/outscale/settings";
 import { computeKeyIdentifier } from "../../../provider/pki/x509/certificates";
 import { tryParseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
-import { warn, warnNow } from "../../shared/warn";
+import { warn, warnNow } from "../../shared/pulumi/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import type { AccountMfaArgs } from "./args";
 import type { RawSavedOutputs } from "./outputs/saved-outputs";

@@ -2,8 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as Tls from "@pulumi/tls";
 import { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
-import { loadOptionalPeer } from "../../shared/optional-peer";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { loadOptionalPeer } from "../../shared/pulumi/optional-peer";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import type { OfflineAuthorityArgs } from "./args";
 import { deriveServerName, type Hierarchy } from "./hierarchy";
 

@@ -5,7 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { RequestWithKey } from "../../../provider/pki/certificate-request";
 import type { SignedCertificates } from "../../../provider/pki/classes/signed-certificates";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { SignedArgs } from "./args";
 

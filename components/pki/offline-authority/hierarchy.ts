@@ -9,12 +9,12 @@ import { SignedCertificates } from "../../../provider/pki/classes/signed-certifi
 import { findCertificateBlocks } from "../../../provider/pki/x509/pem";
 import { normaliseRequest } from "../../../provider/pki/x509/request";
 import { mapValues } from "../../../provider/shared/group-by";
-import { waitForCheck } from "../../shared/chain";
+import { waitForCheck } from "../../shared/pulumi/chain";
 import type { IntermediateArgs, OfflineAuthorityArgs, SignedArgs } from "./args";
 import { selectServerKey } from "./files";
 import { SERVER_OVERLAP } from "./trust/deployed-trust";
-import type { InputGate } from "../../shared/guard";
-import { withMockFallback } from "../../shared/mock-fallback";
+import type { InputGate } from "../../shared/pulumi/guard";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 
 /** The CSRs, certificates and server key of an OfflineAuthority, in offline or development mode. */
 export interface Hierarchy {

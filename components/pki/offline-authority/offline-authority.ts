@@ -20,9 +20,9 @@ import { publishTrust } from "./trust/publish-trust";
 import type { PublishedList } from "../../../provider/pki/trust-record";
 import { registerTrust } from "../stack-trust";
 import { checkStillSigned } from "../keep-signed";
-import { createInputGate } from "../../shared/guard";
-import { inform, warn, warnNow } from "../../shared/warn";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { createInputGate } from "../../shared/pulumi/guard";
+import { inform, warn, warnNow } from "../../shared/pulumi/warn";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { Component } from "../../shared/component";
 import { chooseWording, getNaming, nameProperty, spellArgument } from "../../../provider/shared/text/naming";
 

@@ -13,7 +13,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { chooseWording, quoteArgument } from "../../../provider/shared/text/naming";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { knowsStackKeys, LOST_STATE_HINT } from "../keep-signed";
 import type { OfflineAuthorityArgs, SignedArgs } from "./args";
 import { checkSignedArgs } from "./schema";

@@ -6,8 +6,8 @@ import { takesAway } from "../../../provider/shared/access/compare";
 import { rememberDeployer, type Deployer } from "../../../provider/shared/access/deployer";
 import { passesUnconfirmed, type ReviewRequest } from "../../../provider/shared/access/review";
 import { PortcullisError } from "../../../provider/shared/errors";
-import { warnNow } from "../warn";
-import type { Baseline } from "./attempt";
+import { warnNow } from "../pulumi/warn";
+import type { Baseline } from "../grants/attempt";
 
 export type Answer = Pick<Deployer, "current" | "sessionName" | "isUnknown" | "isUnanswered">;
 

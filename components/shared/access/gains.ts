@@ -22,10 +22,10 @@ import { tryParseJson } from "../../../provider/shared/json";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import { isPlain } from "../arguments/plain-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
-import type { Context } from "../component";
+import type { Context } from "../children/context";
 import type { DeployedChild } from "../state/find-deployment";
 import { readPlannedChildren } from "../state/planned-children";
-import { report } from "../warn";
+import { report } from "../pulumi/warn";
 import { resolvePlanned } from "../arguments/planned-values";
 import { readAuthorities, readText, type ReadValue } from "./setting-values";
 

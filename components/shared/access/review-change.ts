@@ -8,11 +8,12 @@ import { joinNames } from "../../../provider/shared/text/join-names";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../arguments/planned-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
-import type { Context } from "../component";
-import { listUndescribed, type Drift } from "../drift/drift";
+import type { Context } from "../children/context";
+import { listUndescribed, type Drift } from "../grants/drift";
 import type { DeployedChild } from "../state/find-deployment";
-import { report } from "../warn";
-import type { AccessDeclaration, Before, Facts } from "./facts";
+import { report } from "../pulumi/warn";
+import type { Before } from "../grants/last-update";
+import type { AccessDeclaration, Facts } from "./facts";
 import { reportGains } from "./gains";
 import type { RecordContent } from "./stored-access";
 

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import type { Settings } from "../../shared/arguments/schema";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import type { SshCertificatesArgs } from "./args";
 import { listNetworks } from "./networks";
 import type { createCertificatesSchema } from "./schema";

@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { spkiToSshPublicKey } from "../../../workloads/ssh/certificates/kms-authority";
 import type { KmsAuthoritySettings } from "../../../workloads/ssh/certificates/settings";
-import type { ArnScope } from "../../shared/iam/policies";
-import type { ComponentContext } from "../../shared/component-context";
-import { withMockFallback } from "../../shared/mock-fallback";
+import type { ArnScope } from "../../shared/aws/policies";
+import type { ComponentContext } from "../../shared/children/context";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { aws } from "./aws";
 import type { CertificatesConfig } from "./config";
 import { buildAuthorityKeyPolicy } from "./policies";

@@ -7,8 +7,8 @@ import {
     type SignerSettings,
 } from "../../../workloads/ssh/certificates/settings";
 import { createPackagedFunction, type FunctionPrerequisites } from "../packaged-function";
-import type { ComponentContext } from "../../shared/component-context";
-import { createRolePolicy } from "../../shared/iam/role";
+import type { ComponentContext } from "../../shared/children/context";
+import { createRolePolicy } from "../../shared/aws/role";
 import { aws } from "./aws";
 import type { CertificatesConfig } from "./config";
 import { buildSignerPolicy } from "./policies";

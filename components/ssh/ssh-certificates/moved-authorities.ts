@@ -1,7 +1,8 @@
 /** Refuses a change to the `vault` argument of SshCertificates that would replace all its SSH CAs (docs/adr/0014). */
 import { invalidArgsError } from "../../../provider/shared/invalid-args";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { assertSafeRename, type DeployedContext } from "../../shared/labels";
+import { assertSafeRename } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
 
 const HOW_TO_MOVE = `declare a second SshCertificates with the new setting, switch the clients to its ${quoteArgument("signer")}, and then remove this one.`;

@@ -8,7 +8,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../shared/iam/policies";
+} from "../../shared/aws/policies";
 
 /**
  * Builds a CA's KMS key policy. The account's administrators may manage the key, but may not sign with it.

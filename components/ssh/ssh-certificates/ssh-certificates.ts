@@ -2,10 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
-import { ResourceChain } from "../../shared/chain";
+import { ResourceChain } from "../../shared/pulumi/chain";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { createInputGate } from "../../shared/guard";
-import { getArnScope } from "../../shared/iam/arn-scope";
+import { createInputGate } from "../../shared/pulumi/guard";
+import { getArnScope } from "../../shared/aws/arn-scope";
 import { subscribeToInstances } from "../instance-events";
 import { createFunctionPrerequisites, grantToRoles, scheduleReconciliation } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
@@ -24,10 +24,10 @@ import { createTrustResources, type TrustResources } from "./trust";
 import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
 import { loadPulumiVault } from "./vault";
 import { checkVaultClaims } from "./vault-claims";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import { lookUpInAws } from "../../aws/look-up-grants";
 import { lookUpInVault } from "../../vault/ownership/look-up-grants";
-import { GateComponent } from "../../shared/access/gate-component";
+import { GateComponent } from "../../shared/gate-component";
 
 /** The paths and the policy that users need to get certificates from Vault. */
 export interface VaultSigning {

@@ -5,9 +5,9 @@ import { buildCriticalOptions } from "../../../workloads/ssh/certificates/grant"
 import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { VAULT_ROLE } from "../../../workloads/ssh/certificates/vault-signer";
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
-import type { ResourceChain } from "../../shared/chain";
-import type { InputGate } from "../../shared/guard";
-import { withMockFallback } from "../../shared/mock-fallback";
+import type { ResourceChain } from "../../shared/pulumi/chain";
+import type { InputGate } from "../../shared/pulumi/guard";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { withTransform } from "../../vault/vault-pki/transforms";
 import type { CertificatesConfig } from "./config";

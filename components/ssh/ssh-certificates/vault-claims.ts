@@ -1,8 +1,8 @@
 /** Looks at Vault before SshCertificates writes or deletes an authority there. */
 import { z } from "zod";
 import { VAULT_ROLE } from "../../../workloads/ssh/certificates/vault-signer";
-import type { Context } from "../../shared/component";
-import { warn } from "../../shared/warn";
+import type { Context } from "../../shared/children/context";
+import { warn } from "../../shared/pulumi/warn";
 import { checkClaims, type Claim } from "../../vault/ownership/claims";
 import { formatContents } from "../../vault/ownership/decision";
 import { VaultReader } from "../../vault/ownership/reader";

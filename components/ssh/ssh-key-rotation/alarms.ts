@@ -3,12 +3,12 @@ import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { METRICS } from "../../../workloads/ssh/rotation/metrics";
-import { createAlarm } from "../../shared/cloudwatch";
-import type { ComponentContext } from "../../shared/component-context";
-import { createRuleContext, forwardEventsToTopic } from "../../shared/event-rules";
-import type { InputGate } from "../../shared/guard";
-import type { ArnScope } from "../../shared/iam/policies";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { createAlarm } from "../../shared/aws/cloudwatch";
+import type { ComponentContext } from "../../shared/children/context";
+import { createRuleContext, forwardEventsToTopic } from "../../shared/aws/event-rules";
+import type { InputGate } from "../../shared/pulumi/guard";
+import type { ArnScope } from "../../shared/aws/policies";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import type { RotationAlarmsArgs } from "./args";
 import { aws } from "./aws";
 import {

@@ -8,7 +8,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../shared/iam/policies";
+} from "../../shared/aws/policies";
 
 export interface RotationArns {
     readonly secretArn: string;

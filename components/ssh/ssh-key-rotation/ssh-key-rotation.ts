@@ -4,9 +4,9 @@ import { UNKNOWN } from "../../../provider/engine/resource";
 import { SETTINGS_VARIABLE, type RotationSettings } from "../../../workloads/ssh/rotation/settings";
 import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { createInputGate } from "../../shared/guard";
-import { getArnScope } from "../../shared/iam/arn-scope";
-import { warn, warnNow } from "../../shared/warn";
+import { createInputGate } from "../../shared/pulumi/guard";
+import { getArnScope } from "../../shared/aws/arn-scope";
+import { warn, warnNow } from "../../shared/pulumi/warn";
 import { subscribeToInstances } from "../instance-events";
 import {
     createFunctionPrerequisites,
@@ -29,8 +29,8 @@ import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
 import { scheduleRotation } from "./triggers";
 import { lookUpInAws } from "../../aws/look-up-grants";
-import { GateComponent } from "../../shared/access/gate-component";
-import { createRolePolicy } from "../../shared/iam/role";
+import { GateComponent } from "../../shared/gate-component";
+import { createRolePolicy } from "../../shared/aws/role";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
 import { hashWorkerTag } from "../worker-arguments";
 

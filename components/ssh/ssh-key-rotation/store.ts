@@ -2,8 +2,8 @@
 import type { Table } from "@pulumi/aws/dynamodb/table";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../shared/iam/policies";
-import type { ComponentContext } from "../../shared/component-context";
+import type { ArnScope } from "../../shared/aws/policies";
+import type { ComponentContext } from "../../shared/children/context";
 import { createWorkersTable } from "../packaged-function";
 import { aws } from "./aws";
 import { buildSecretKeyPolicy } from "./policies";

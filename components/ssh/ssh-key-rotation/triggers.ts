@@ -2,9 +2,9 @@
 import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import type * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../shared/iam/policies";
-import { listDependencies, type Children } from "../../shared/chain";
-import type { ComponentContext } from "../../shared/component-context";
+import type { ArnScope } from "../../shared/aws/policies";
+import { listDependencies, type Children } from "../../shared/pulumi/chain";
+import type { ComponentContext } from "../../shared/children/context";
 import { aws } from "./aws";
 import type { RotationConfig } from "./config";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
 import { loadTls } from "../../pki/offline-authority/development";
-import type { Guard } from "../../shared/guard";
+import type { Guard } from "../../shared/pulumi/guard";
 import { writeProviderFile } from "../initialized-vault";
 
 export const ADMINISTRATOR = "developer";

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { createDevelopmentHierarchy } from "../../pki/offline-authority/development";
 import { buildAuthorityFiles, buildAuthorityTls } from "../../pki/offline-authority/files";
-import { inform } from "../../shared/warn";
+import { inform } from "../../shared/pulumi/warn";
 import { initializeVault } from "../initialized-vault";
 import { VaultCluster } from "../vault-cluster/vault-cluster";
 import { loadVault } from "../vault-pki/vault";

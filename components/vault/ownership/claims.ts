@@ -4,7 +4,7 @@ import { PortcullisError } from "../../../provider/shared/errors";
 import { groupBy } from "../../../provider/shared/group-by";
 import { nameArgument } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/arguments/plain-values";
-import { warnNow } from "../../shared/warn";
+import { warnNow } from "../../shared/pulumi/warn";
 import { decideOwnership, type Claimant, type Found, type Ownership } from "./decision";
 
 /** An object that the update would write, redirect or delete. */

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { mapValues } from "../../../provider/shared/group-by";
 import { tryParseJson } from "../../../provider/shared/json";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { GrantKind, Properties, Service } from "../../shared/access/services";
+import type { GrantKind, Properties, Service } from "../../shared/grants/services";
 import { isObject } from "../../shared/arguments/type-guards";
 import { VaultReader } from "./reader";
 

@@ -8,7 +8,7 @@ import { readFileBytes } from "../../../provider/shared/input/file-text";
 import { rejectSetting } from "../../../provider/shared/settings/reject";
 import { loadVaultAccess } from "../../../provider/vault/client/connect";
 import { parseRoots } from "../../pki/offline-authority/trust/declared-trust";
-import type { Guard } from "../../shared/guard";
+import type { Guard } from "../../shared/pulumi/guard";
 import { writeProviderFile, type ProviderSignIn } from "../initialized-vault";
 import { locate, toPortablePath, type Folder } from "./folder";
 import { LIMITS } from "../../../provider/shared/input/limits";

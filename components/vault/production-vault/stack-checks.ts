@@ -8,7 +8,7 @@ import { invalidArgsError, throwIfFailures } from "../../../provider/shared/inva
 import { knowsStackKeys, LOST_STATE_HINT } from "../../pki/keep-signed";
 import { checkSignedArgs, explainExhaustedPath } from "../../pki/offline-authority/schema";
 import { isObject } from "../../shared/arguments/type-guards";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import type { ProductionSettings } from "./args";
 import { findUnusableKeys } from "./file-checks";
 import { INTERMEDIATE_KEY_FILE, locate, type Folder } from "./folder";

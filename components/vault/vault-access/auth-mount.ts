@@ -1,8 +1,8 @@
 /** Declares an auth method of VaultAccess with its configuration and its roles. */
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
-import type { ResourceChain } from "../../shared/chain";
-import type { DeployedContext } from "../../shared/labels";
+import type { ResourceChain } from "../../shared/pulumi/chain";
+import type { DeployedContext } from "../../shared/children/context";
 import { markDescription } from "../ownership/decision";
 import { loadVault } from "../vault-pki/vault";
 import { SIGNING_ALGORITHMS } from "./settings";

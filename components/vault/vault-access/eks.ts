@@ -1,6 +1,6 @@
 /** Recognises the usual mistakes with the token issuer of an EKS cluster. */
 import * as pulumi from "@pulumi/pulumi";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import type { VaultWorkloadsArgs } from "./args";
 import { nameProperty } from "../../../provider/shared/text/naming";
 

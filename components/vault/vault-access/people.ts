@@ -1,8 +1,8 @@
 /** Declares the OpenID Connect auth method through which people sign in, its role, and a Vault group for each group. */
 import * as pulumi from "@pulumi/pulumi";
 import { isObject } from "../../shared/arguments/type-guards";
-import { createLabelAliases } from "../../shared/labels";
-import { withoutDependencies } from "../../shared/output-dependencies";
+import { createLabelAliases } from "../../shared/children/labels";
+import { withoutDependencies } from "../../shared/pulumi/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
 import { type AccessContext, createAuthMount, declareRole, type RoleFields } from "./auth-mount";
 import { applyTakeover } from "../vault-pki/transforms";

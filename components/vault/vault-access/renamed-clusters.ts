@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { DeployedContext } from "../../shared/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import type { ClusterSettings } from "./settings";
 import { listDeployedMounts, readDeployedTrust } from "./deployed";
 

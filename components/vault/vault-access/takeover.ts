@@ -1,6 +1,6 @@
 /** Looks at Vault before VaultAccess writes: refuses others' objects, and imports its own that the state lacks. */
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import type { Context } from "../../shared/component";
+import type { Context } from "../../shared/children/context";
 import { checkClaims } from "../ownership/claims";
 import type { VaultReader } from "../ownership/reader";
 import type { TakeoverPlan } from "../vault-pki/transforms";

@@ -5,9 +5,9 @@ import { findOpenSubjects, listOpenings } from "../../../provider/aws/open-subje
 import { UNKNOWN } from "../../../provider/engine/resource";
 import { mergeGates, subtractGates } from "../../../provider/shared/access/attempt";
 import type { Removal } from "../../../provider/shared/access/removals";
-import { ResourceChain, waitForCheck } from "../../shared/chain";
-import { createInputGate } from "../../shared/guard";
-import { report } from "../../shared/warn";
+import { ResourceChain, waitForCheck } from "../../shared/pulumi/chain";
+import { createInputGate } from "../../shared/pulumi/guard";
+import { report } from "../../shared/pulumi/warn";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { readLastUpdate } from "../vault-pki/last-update";
@@ -29,7 +29,7 @@ import { explainPrerequisites } from "./prerequisites";
 import { planTakeover } from "./takeover";
 import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from "./workloads";
 import { lookUpInVault } from "../ownership/look-up-grants";
-import { GateComponent } from "../../shared/access/gate-component";
+import { GateComponent } from "../../shared/gate-component";
 import {
     assertPoliciesInNamespace,
     followRenamedPolicies,

@@ -1,8 +1,8 @@
 /** Creates VaultBackup's alarms, which watch the KMS keys of the snapshots and of their copies. */
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
-import type { ComponentContext } from "../../shared/component-context";
-import { createRuleContext } from "../../shared/event-rules";
+import type { ComponentContext } from "../../shared/children/context";
+import { createRuleContext } from "../../shared/aws/event-rules";
 import { createKeyAlarms } from "../key-alarms";
 import type { CopyStorage } from "./copy/storage";
 import type { ParsedBackupArgs } from "./schema";

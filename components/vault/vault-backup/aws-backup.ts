@@ -1,9 +1,9 @@
 /** Creates a VaultBackup on AWS: its buckets, keys, roles and alarms, and the jobs that use them. */
 import * as pulumi from "@pulumi/pulumi";
-import type { ComponentContext } from "../../shared/component-context";
-import type { InputGate } from "../../shared/guard";
-import { getArnScope } from "../../shared/iam/arn-scope";
-import { withMockFallback } from "../../shared/mock-fallback";
+import type { ComponentContext } from "../../shared/children/context";
+import type { InputGate } from "../../shared/pulumi/guard";
+import { getArnScope } from "../../shared/aws/arn-scope";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { createBackupAlarms } from "./alarms";
 import { createCopyStorage } from "./copy/storage";
 import type { Workloads } from "./jobs/workloads";

@@ -1,8 +1,9 @@
 /** Refuses updates of a deployed VaultBackup that would move its snapshots or break a job's login to Vault. */
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { refuseArgument } from "../../shared/guard";
-import { readObjectName, assertSafeRename, type DeployedContext } from "../../shared/labels";
+import { refuseArgument } from "../../shared/pulumi/guard";
+import { readObjectName, assertSafeRename } from "../../shared/children/labels";
+import type { DeployedContext } from "../../shared/children/context";
 import { isObject } from "../../shared/arguments/type-guards";
 import { locatePage } from "../../../provider/shared/manual";
 import type { ParsedBackupArgs } from "./schema";

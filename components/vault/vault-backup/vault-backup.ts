@@ -2,11 +2,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { withPolicyCheck } from "../../shared/iam/adopted-policies";
-import { withImports, type FindId } from "../../shared/adoption";
-import { createInputGate } from "../../shared/guard";
+import { withPolicyCheck } from "../../shared/aws/adopted-policies";
+import { withImports, type FindId } from "../../shared/aws/adoption";
+import { createInputGate } from "../../shared/pulumi/guard";
 import { isObject } from "../../shared/arguments/type-guards";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
 import { chooseFolder } from "./folder";

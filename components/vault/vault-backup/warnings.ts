@@ -1,7 +1,7 @@
 /** Warns of VaultBackup's arguments that work, but are unwise. */
 import * as pulumi from "@pulumi/pulumi";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
-import { warn } from "../../shared/warn";
+import { warn } from "../../shared/pulumi/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
 import type { ParsedBackupArgs } from "./schema";

@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import type { GetSecurityGroupRuleResult } from "@pulumi/aws/vpc/getSecurityGroupRule";
-import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../shared/adoption";
+import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../shared/aws/adoption";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import { valueIfKnown } from "../../shared/arguments/plain-values";

@@ -1,9 +1,9 @@
 /** Declares the parts of a VaultCluster, in the three steps that its constructor takes. */
 import * as pulumi from "@pulumi/pulumi";
-import { getArnScope } from "../../shared/iam/arn-scope";
+import { getArnScope } from "../../shared/aws/arn-scope";
 import { buildNodePolicy, buildNodeTrustPolicy, buildSessionManagerPolicy } from "./resources/policies";
 import { aws } from "./aws";
-import { createRole, createRolePolicy } from "../../shared/iam/role";
+import { createRole, createRolePolicy } from "../../shared/aws/role";
 import type { ClusterSettings } from "./schema";
 import { createEvidence } from "./audit/evidence";
 import { createLoadBalancer } from "./resources/balancer";
@@ -11,7 +11,7 @@ import type { ClusterPlan } from "./plan";
 import { inspectCluster, verifySealKey } from "./existing-cluster";
 import { createGroup, createLifecycleHooks } from "./resources/group";
 import type { ClusterContext } from "./context";
-import { assertSafeRename } from "../../shared/labels";
+import { assertSafeRename } from "../../shared/children/labels";
 import { createSealKey, verifyVolumeKey } from "./resources/keys";
 import { collectNodeTags, createLaunchTemplate } from "./resources/launch-template";
 import { createDnsRecords } from "./resources/dns-record";
@@ -34,11 +34,11 @@ import {
 import { verifySubnets } from "./subnet-change";
 import { getSubnetProperty, resolvePlacement } from "./subnets";
 import { checkReachability } from "./reachability";
-import { createInputGate } from "../../shared/guard";
+import { createInputGate } from "../../shared/pulumi/guard";
 import { findRegion } from "./region";
 import { awaitNodes } from "./launch/await-nodes";
 import { planUpgrade } from "./upgrade/upgrade";
-import { withMockFallback } from "../../shared/mock-fallback";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 
 /** What exists already, and where the nodes will run. */
 export type Site = ReturnType<typeof surveySite>;

@@ -5,7 +5,7 @@ import type { GetLoadBalancerResult } from "@pulumi/aws/lb/getLoadBalancer";
 import { z } from "zod";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { readSettingsFile } from "../../../provider/vault/nodes/deployed-settings";
-import { ignoreNotFound } from "../../shared/adoption";
+import { ignoreNotFound } from "../../shared/aws/adoption";
 import { aws } from "./aws";
 
 const downloadSchema = z.object({ url: z.string(), sha256: z.string() });

@@ -1,5 +1,4 @@
 /** Defines the context that VaultCluster passes to the functions that create its resources. */
-import type { TaggedContext } from "../../shared/component-context";
-import type { Context } from "../../shared/component";
+import type { Context, TaggedContext } from "../../shared/children/context";
 
 export type ClusterContext = Context<TaggedContext["tags"]>;

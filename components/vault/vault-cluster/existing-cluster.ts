@@ -5,7 +5,7 @@ import { invalidArgsError, throwIfFailures } from "../../../provider/shared/inva
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { locatePage } from "../../../provider/shared/manual";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import { formatStateDeleteCommand } from "../../shared/labels";
+import { formatStateDeleteCommand } from "../../shared/children/labels";
 import type { SealKey } from "./resources/keys";
 import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";

@@ -14,19 +14,19 @@ import {
 import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import { findDependencies } from "../../shared/output-dependencies";
+import { findDependencies } from "../../shared/pulumi/output-dependencies";
 import type { DeployedChild } from "../../shared/state/find-deployment";
-import { findObstacle, type Obstacle } from "../../shared/vpc/egress";
-import { NetworkReader } from "../../shared/vpc/lookups";
+import { findObstacle, type Obstacle } from "../../shared/aws/vpc-egress";
+import { NetworkReader } from "../../shared/aws/vpc-lookups";
 import {
     EVERY_ADDRESS,
     formatAcceptance,
     formatDestinations,
     type Destination,
     type Network,
-} from "../../shared/vpc/network";
-import { isOutside, lacksPath, listRouteWarnings } from "../../shared/vpc/routes";
-import { warn } from "../../shared/warn";
+} from "../../shared/aws/vpc-network";
+import { isOutside, lacksPath, listRouteWarnings } from "../../shared/aws/vpc-routes";
+import { warn } from "../../shared/pulumi/warn";
 import { locateDownload } from "../download-hosts";
 import { sendsAuditLog } from "./audit/schema";
 import { aws } from "./aws";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { invalidArgsError, throwIfFailures } from "../../../provider/shared/invalid-args";
-import { ignoreNotFound } from "../../shared/adoption";
+import { ignoreNotFound } from "../../shared/aws/adoption";
 import { valueIfKnown, orUnknown } from "../../shared/arguments/plain-values";
 import type { SubnetArgs, VaultClusterArgs } from "./args";
 import { aws } from "./aws";

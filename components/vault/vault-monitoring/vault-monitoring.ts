@@ -1,7 +1,7 @@
 /** Defines the VaultMonitoring component: alert rules and a dashboard for a Vault cluster, in Kubernetes. */
 import * as pulumi from "@pulumi/pulumi";
 import { addRoutingLabels, buildRuleMetadata, NO_SUBSTITUTION } from "../../kubernetes/alerts";
-import { createKubernetesLoader } from "../../shared/kubernetes";
+import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
 import { buildClusterAlerts } from "./alerts";
 import type { VaultMonitoringArgs } from "./args";
 import { buildDashboard } from "./dashboard";

@@ -1,8 +1,8 @@
 /** Defines the context that VaultPki passes to the functions that create its resources. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { SecretIds } from "../../../provider/vault/secret-ids";
-import type { ResourceChain } from "../../shared/chain";
-import type { Guard } from "../../shared/guard";
+import type { ResourceChain } from "../../shared/pulumi/chain";
+import type { Guard } from "../../shared/pulumi/guard";
 import type { ReadChildren } from "../../shared/state/find-deployment";
 import type { DeclaredPolicy } from "./auth/policy-list";
 import type { LastUpdate } from "./last-update";

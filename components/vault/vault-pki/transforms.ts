@@ -1,7 +1,7 @@
 /** Builds Pulumi transforms for VaultPki's children. Each runs once the child's dependencies have been created. */
 import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
-import { logError } from "../../shared/warn";
+import { logError } from "../../shared/pulumi/warn";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 
 export type TransformOptions = Pick<pulumi.CustomResourceOptions, "transforms">;

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { IssuerLimits } from "../../kubernetes/api/issuer";
-import { ResourceChain, waitForCheck } from "../../shared/chain";
+import { ResourceChain, waitForCheck } from "../../shared/pulumi/chain";
 import { checkStillSigned } from "../../pki/keep-signed";
 import type { SignIssuer } from "../../pki/offline-authority/development";
 import { tieToCluster } from "../cluster-contents";
@@ -27,9 +27,9 @@ import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-rol
 import { Takeover } from "./takeover";
 import { loadVault } from "./vault";
 import { listUnwiseSettings } from "./warnings";
-import { inform, warn, warnNow } from "../../shared/warn";
+import { inform, warn, warnNow } from "../../shared/pulumi/warn";
 import { lookUpInVault } from "../ownership/look-up-grants";
-import { GateComponent } from "../../shared/access/gate-component";
+import { GateComponent } from "../../shared/gate-component";
 import { pkiSchema } from "./schema";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 

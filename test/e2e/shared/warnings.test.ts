@@ -7,7 +7,7 @@ import { it } from "mocha";
 import { assessStack } from "../../../cli/status/assess";
 import { formatReport } from "../../../cli/status/text";
 import { Component } from "../../../components/shared/component";
-import { warn } from "../../../components/shared/warn";
+import { warn } from "../../../components/shared/pulumi/warn";
 import { parseStateDetails } from "../../../provider/engine/state/exported-state";
 import { pki } from "../../../sdk";
 import { findPulumi } from "../../../tools/pulumi/cli";

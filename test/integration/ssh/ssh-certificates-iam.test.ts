@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { buildSendCommandPolicy } from "../../../components/ssh/function-policies";
-import { policyDocument } from "../../../components/shared/iam/policies";
+import { policyDocument } from "../../../components/shared/aws/policies";
 import {
     buildAuthorityKeyPolicy,
     buildCallerPolicy,

@@ -9,7 +9,7 @@ import {
     buildRuntimePolicy,
     buildSendCommandPolicy,
 } from "../../../components/ssh/function-policies";
-import { policyDocument } from "../../../components/shared/iam/policies";
+import { policyDocument } from "../../../components/shared/aws/policies";
 import {
     buildRotationFunctionPolicy,
     buildSecretKeyPolicy,

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { Provider } from "@pulumi/kubernetes/provider";
 import type * as pulumi from "@pulumi/pulumi";
 import { after, before, describe, it } from "mocha";
-import { listObjects } from "../../../components/shared/cluster/kubectl";
+import { listObjects } from "../../../components/shared/kubernetes/kubectl";
 import { CertIssuers, GatewayTls, TrustBundle } from "../../../sdk/kubernetes";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
-import { createAwsLoader } from "../../../components/shared/aws";
+import { createAwsLoader } from "../../../components/shared/pulumi/aws";
 import { SshKeyRotation, type SshKeyRotationArgs } from "../../../sdk/aws";
 import { findPulumi } from "../../../tools/pulumi/cli";
 import { openStack, type EngineStack } from "../../../tools/pulumi/engine";

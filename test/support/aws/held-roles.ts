@@ -1,7 +1,7 @@
 /** Roles with a policy and credentials of its own each, for moto, which holds them to it, and for emulated services. */
 import assert from "node:assert/strict";
 import type { Caller } from "../../../tools/services/aws/aws-json";
-import type { PolicyDocument } from "../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../components/shared/aws/policies";
 import type { Moto, RunningMoto } from "../../../tools/services/aws/moto";
 import { callAws, type AwsCall } from "../../oracles/aws/boto";
 

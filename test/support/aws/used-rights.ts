@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { z } from "zod";
-import type { PolicyDocument } from "../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../components/shared/aws/policies";
 import type { AuthorizationRequest } from "../../../tools/services/aws/aws-json";
 import { REGION } from "../../../tools/services/aws/moto-calls";
 import { simulate, type Attempt, type Simulator } from "../../oracles/aws/iam-simulate";

@@ -8,7 +8,7 @@ import {
     irsaTrustPolicy,
     type PolicyDocument,
     type ServiceAccountName,
-} from "../../../components/shared/iam/policies";
+} from "../../../components/shared/aws/policies";
 import { enforcePolicies, findMoto, startMoto, type RunningMoto } from "../../../tools/services/aws/moto";
 import { findPebble, startPebble, type RunningPebble } from "../../../tools/services/kubernetes/pebble";
 import { callAws, type AwsCall, type AwsCredentials, type AwsResult } from "../../oracles/aws/boto";

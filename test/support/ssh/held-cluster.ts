@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { PolicyDocument } from "../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../components/shared/aws/policies";
 import type { RunningSecretsManager } from "../../../tools/services/aws/secrets-manager";
 import { enforcePolicies } from "../../../tools/services/aws/moto";
 import { REGION } from "../../../tools/services/aws/moto-calls";

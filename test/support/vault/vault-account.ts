@@ -1,6 +1,6 @@
 /** An account of moto with two clusters' keys, secrets and groups, and the nodes' role of the first, held to its policy. */
 import assert from "node:assert/strict";
-import type { PolicyDocument } from "../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../components/shared/aws/policies";
 import { packService, readServiceSources } from "../../../components/vault/vault-cluster/node/service";
 import {
     buildNodePolicy,

@@ -8,7 +8,7 @@ import { nameArgument } from "../../../../provider/shared/text/naming";
 import { resolvePlanned } from "../../../shared/arguments/planned-values";
 import { readStoredAccess } from "../../../shared/access/stored-access";
 import { isPlain, valueIfKnown } from "../../../shared/arguments/plain-values";
-import { mergeTags } from "../../../shared/iam/role";
+import { mergeTags } from "../../../shared/aws/role";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { acceptsSame, SHARED_PROVIDER, type TrustedProvider } from "../access";
 import type { CheckContext } from "../context";

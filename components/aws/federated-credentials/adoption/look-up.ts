@@ -1,7 +1,7 @@
 /** Looks up an identity provider or a role with the AWS provider's functions, which add nothing to the state. */
 import type * as pulumi from "@pulumi/pulumi";
-import { failLookup, readObject } from "../../../shared/adoption";
-import { isAwsVersionAtLeast } from "../../../shared/aws";
+import { failLookup, readObject } from "../../../shared/aws/adoption";
+import { isAwsVersionAtLeast } from "../../../shared/pulumi/aws";
 import { aws } from "../aws";
 import type { Properties } from "../deployed-access";
 

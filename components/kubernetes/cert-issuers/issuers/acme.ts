@@ -1,7 +1,7 @@
 /** Builds cert-manager's ACME issuers (by default Let's Encrypt), with DNS challenges in Route 53. */
 import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesObject } from "../../api/object";
-import type { ServiceAccountName } from "../../../shared/iam/policies";
+import type { ServiceAccountName } from "../../../shared/aws/policies";
 import type { LetsEncryptArgs } from "../args";
 import { buildIssuerObject, encodeCaBundle, mapInput } from "../inputs";
 import type { CertManagerSettings } from "../cert-manager-settings";

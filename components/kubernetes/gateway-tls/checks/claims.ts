@@ -4,7 +4,7 @@ import { oncePerRun } from "../../../../provider/engine/classes/engine";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { createGuard } from "../../../shared/guard";
+import { createGuard } from "../../../shared/pulumi/guard";
 import { resolveUrn } from "../../../shared/arguments/plain-values";
 import type { GatewayPlan } from "../plan";
 

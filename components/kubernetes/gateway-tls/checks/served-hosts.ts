@@ -1,7 +1,7 @@
 /** Compares the certificate with which a Gateway serves each host today with the planned one. */
 import type { StoredOutputs } from "../../../../provider/engine/classes/stack-state";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { formatDisownCommand, UPSERT } from "../../../shared/cluster/conflicts";
+import { formatDisownCommand, UPSERT } from "../../../shared/kubernetes/conflicts";
 import { CERT_MANAGER_GROUP, describeIssuer, type Issuer } from "../../api/issuer";
 import { certificateCovers, listenerAccepts } from "../../api/names";
 import { getAcmeIssuerName } from "../../cert-issuers/issuers/acme";

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { createKubernetesLoader } from "../../../shared/kubernetes";
-import { withoutDependencies } from "../../../shared/output-dependencies";
+import { createKubernetesLoader } from "../../../shared/pulumi/kubernetes";
+import { withoutDependencies } from "../../../shared/pulumi/output-dependencies";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
-import { inform } from "../../../shared/warn";
+import { inform } from "../../../shared/pulumi/warn";
 import type { ObjectInputs } from "../inputs";
 import { GATEWAY_API, type OwningComponent } from "../resources";
 import { liveObjectSchema, type LiveObject, type Problem } from "./conditions";

@@ -1,7 +1,7 @@
 /** Names the cluster's GatewayClasses if a Gateway's own is not among them. */
 import type * as pulumi from "@pulumi/pulumi";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
-import { openCluster } from "../../../shared/cluster/existing-objects";
+import { openCluster } from "../../../shared/kubernetes/existing-objects";
 import { GATEWAY_API } from "../resources";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 

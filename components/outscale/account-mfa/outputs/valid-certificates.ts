@@ -12,7 +12,7 @@ import type { ValidCertificate } from "../../../../provider/pki/valid-certificat
 import { MAX_NAMES } from "../../../../provider/shared/access/table";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { warnNow } from "../../../shared/warn";
+import { warnNow } from "../../../shared/pulumi/warn";
 import type { RawSavedOutputs } from "./saved-outputs";
 import type { Setup } from "../setup";
 

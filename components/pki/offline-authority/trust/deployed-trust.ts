@@ -21,7 +21,7 @@ import {
 } from "../../../../provider/pki/x509/issuance";
 import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-certificate";
 import { parseUrn } from "../../../../provider/engine/engine-names";
-import type { DeployedContext } from "../../../shared/labels";
+import type { DeployedContext } from "../../../shared/children/context";
 
 export type { AddressedList };
 

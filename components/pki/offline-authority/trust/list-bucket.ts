@@ -2,14 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { invalidInput } from "../../../../provider/shared/errors";
-import { findRetainedPolicy, ignoreNotFound } from "../../../shared/adoption";
+import { findRetainedPolicy, ignoreNotFound } from "../../../shared/aws/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { createAwsLoader } from "../../../shared/aws";
-import { policyDocument } from "../../../shared/iam/policies";
+import { createAwsLoader } from "../../../shared/pulumi/aws";
+import { policyDocument } from "../../../shared/aws/policies";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import { nameArgument, nameProperty, quoteArgument } from "../../../../provider/shared/text/naming";
-import type { DeployedContext } from "../../../shared/labels";
-import { warn, warnNow } from "../../../shared/warn";
+import type { DeployedContext } from "../../../shared/children/context";
+import { warn, warnNow } from "../../../shared/pulumi/warn";
 import type { RevocationArgs } from "../args";
 
 const aws = createAwsLoader(

@@ -4,7 +4,7 @@ import { TrustRecord } from "../../../../provider/pki/classes/trust-record";
 import type { ChainHistory } from "../../../../provider/pki/replaced-chains";
 import type { PublishedList, RecordedTrust } from "../../../../provider/pki/trust-record";
 import { compareWithChildren, reportGains } from "../../../shared/access/gains";
-import type { DeployedContext } from "../../../shared/labels";
+import type { DeployedContext } from "../../../shared/children/context";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
 import { type DeclaredTrust, joinRoots } from "./declared-trust";

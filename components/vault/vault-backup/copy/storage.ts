@@ -1,7 +1,7 @@
 /** Creates the second bucket of a VaultBackup with `copyTo`, or refers to the existing one. */
 import * as pulumi from "@pulumi/pulumi";
-import type { ComponentContext } from "../../../shared/component-context";
-import type { InputGate } from "../../../shared/guard";
+import type { ComponentContext } from "../../../shared/children/context";
+import type { InputGate } from "../../../shared/pulumi/guard";
 import type { BackupCopyArgs } from "../args";
 import type { CopySettings } from "../settings";
 import { createBackupStorage } from "../storage/bucket";

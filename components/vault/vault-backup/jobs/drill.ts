@@ -1,6 +1,6 @@
 /** Builds the CronJob, seal configuration and NetworkPolicy of VaultBackup's drill (test restore). */
 import { parseRange } from "../../../../provider/shared/ranges";
-import { findObstacle } from "../../../shared/vpc/egress";
+import { findObstacle } from "../../../shared/aws/vpc-egress";
 import { locateDownload } from "../../download-hosts";
 import type * as pulumi from "@pulumi/pulumi";
 import { buildLoginMount, type ResolvedAuth } from "./auth";

@@ -1,12 +1,12 @@
 /** Finds the ids with which VaultBackup's `adopt` option imports the existing buckets, KMS keys and test-restore role. */
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError } from "../../../../provider/shared/invalid-args";
-import { findRetainedPolicy, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/adoption";
+import { findRetainedPolicy, parseKmsKeyId, ignoreNotFound, type FindId } from "../../../shared/aws/adoption";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import type { Context } from "../../../shared/component";
+import type { Context } from "../../../shared/children/context";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
-import { warnNow } from "../../../shared/warn";
+import { warnNow } from "../../../shared/pulumi/warn";
 import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";

@@ -1,5 +1,5 @@
 /** Loads modules of @pulumi/aws on demand for VaultBackup. */
-import { createAwsLoader } from "../../../shared/aws";
+import { createAwsLoader } from "../../../shared/pulumi/aws";
 import { spellArgument } from "../../../../provider/shared/text/naming";
 
 export const aws = createAwsLoader(

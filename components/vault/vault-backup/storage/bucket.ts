@@ -2,10 +2,10 @@
 import type { Bucket } from "@pulumi/aws/s3/bucket";
 import type { Key } from "@pulumi/aws/kms/key";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../../shared/iam/policies";
-import type { ComponentContext } from "../../../shared/component-context";
+import type { ArnScope } from "../../../shared/aws/policies";
+import type { ComponentContext } from "../../../shared/children/context";
 import type { ObjectLockArgs } from "../args";
-import { isAwsVersionAtLeast } from "../../../shared/aws";
+import { isAwsVersionAtLeast } from "../../../shared/pulumi/aws";
 import { aws } from "./aws";
 import type { CopySettings } from "../settings";
 import { buildBucketPolicy, buildBackupKeyPolicy, type BackupLocation } from "./policies";

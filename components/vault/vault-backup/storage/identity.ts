@@ -6,10 +6,10 @@ import {
     podIdentityTrustPolicy,
     policyDocument,
     type PolicyDocument,
-} from "../../../shared/iam/policies";
-import { parseKmsKeyId } from "../../../shared/adoption";
-import type { ComponentContext } from "../../../shared/component-context";
-import type { InputGate } from "../../../shared/guard";
+} from "../../../shared/aws/policies";
+import { parseKmsKeyId } from "../../../shared/aws/adoption";
+import type { ComponentContext } from "../../../shared/children/context";
+import type { InputGate } from "../../../shared/pulumi/guard";
 import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
 import { isMultiRegionKey, SEAL_KEY_TAG } from "../../seal-key-tag";
 import type { VaultBackupArgs } from "../args";
@@ -24,7 +24,7 @@ import {
     type BackupLocation,
     type EncryptedLocation,
 } from "./policies";
-import { createRole, createRolePolicy, type RoleTag } from "../../../shared/iam/role";
+import { createRole, createRolePolicy, type RoleTag } from "../../../shared/aws/role";
 import type { WorkloadRole } from "../../../kubernetes/role-gains";
 
 /** A role's purpose, which is also the suffix of its service account's name. */

@@ -9,7 +9,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam/policies";
+} from "../../../shared/aws/policies";
 
 /** The location of one cluster's snapshots. */
 export interface BackupLocation extends ArnScope {

@@ -1,8 +1,8 @@
 /** Creates VaultCluster's alarms for the nodes' health, for upgrades and for the audit log. */
 import * as pulumi from "@pulumi/pulumi";
-import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
-import { forwardEventsToTopic, type RuleContext } from "../../../shared/event-rules";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/aws/cloudwatch";
+import { forwardEventsToTopic, type RuleContext } from "../../../shared/aws/event-rules";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import type { PlannedSettings } from "../node/settings";
 import type { Balancer } from "../resources/balancer";
 

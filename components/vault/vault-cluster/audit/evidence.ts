@@ -2,10 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
-import { createRuleContext } from "../../../shared/event-rules";
-import type { ArnScope } from "../../../shared/iam/policies";
-import { checkWhenKnown, createInputGate } from "../../../shared/guard";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import { createRuleContext } from "../../../shared/aws/event-rules";
+import type { ArnScope } from "../../../shared/aws/policies";
+import { checkWhenKnown, createInputGate } from "../../../shared/pulumi/guard";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { checkTopicRegion, createKeyAlarms } from "../../key-alarms";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";

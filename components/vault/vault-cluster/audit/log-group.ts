@@ -1,17 +1,17 @@
 /** Creates the log group for VaultCluster's audit log, and lets the nodes append to it. */
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
-import { isAwsVersionAtLeast } from "../../../shared/aws";
+import { isAwsVersionAtLeast } from "../../../shared/pulumi/aws";
 import {
     policyDocument,
     viaServiceCondition,
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam/policies";
-import { createRolePolicy } from "../../../shared/iam/role";
-import { withMockFallback } from "../../../shared/mock-fallback";
-import { warnNow } from "../../../shared/warn";
+} from "../../../shared/aws/policies";
+import { createRolePolicy } from "../../../shared/aws/role";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
+import { warnNow } from "../../../shared/pulumi/warn";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";

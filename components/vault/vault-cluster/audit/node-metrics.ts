@@ -1,9 +1,9 @@
 /** Lets the nodes publish the metrics of workloads/vault/node/metrics.py, and creates their alarms (docs/adr/0069). */
 import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
-import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/cloudwatch";
-import { policyDocument, type PolicyDocument } from "../../../shared/iam/policies";
-import { createRolePolicy } from "../../../shared/iam/role";
+import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/aws/cloudwatch";
+import { policyDocument, type PolicyDocument } from "../../../shared/aws/policies";
+import { createRolePolicy } from "../../../shared/aws/role";
 
 /** Below the 80% at which a node gives up audit entries that it cannot send. */
 const MAX_DISK_PERCENT = 75;

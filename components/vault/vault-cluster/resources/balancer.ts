@@ -4,7 +4,7 @@ import type { TargetGroup } from "@pulumi/aws/lb/targetGroup";
 import type * as pulumi from "@pulumi/pulumi";
 import { aws } from "../aws";
 import { PORTS } from "../node/settings";
-import type { ComponentContext } from "../../../shared/component-context";
+import type { ComponentContext } from "../../../shared/children/context";
 
 export interface Balancer {
     readonly loadBalancer: LoadBalancer;

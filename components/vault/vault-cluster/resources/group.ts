@@ -6,10 +6,10 @@ import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import type { GroupMetric } from "../audit/alarms";
 import { aws } from "../aws";
 import type { PlannedSettings } from "../node/settings";
-import { listDependencies, type Children } from "../../../shared/chain";
+import { listDependencies, type Children } from "../../../shared/pulumi/chain";
 import type { ClusterPlan } from "../plan";
 import type { Rollout } from "../upgrade/rollout";
-import type { TaggedContext } from "../../../shared/component-context";
+import type { TaggedContext } from "../../../shared/children/context";
 
 export interface GroupArgs {
     readonly instanceTypes: pulumi.Output<string[]>;

@@ -5,7 +5,7 @@ import { nameProperty, spellArgument } from "../../../../provider/shared/text/na
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
-import type { ArnScope } from "../../../shared/iam/policies";
+import type { ArnScope } from "../../../shared/aws/policies";
 import { verifyGivenKey } from "../seal/given-key";
 import { allowReplication } from "../seal/policies";
 import { createReplicas, DELETION_WINDOW_DAYS } from "../seal/replicas";

@@ -7,7 +7,7 @@ import { JOIN_TAG } from "../node/settings";
 import type { NodeInputs } from "../upgrade/node-release";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { RELEASE_TAG, formatRelease, VERSION_TAG, type Rollout } from "../upgrade/rollout";
-import type { TaggedContext } from "../../../shared/component-context";
+import type { TaggedContext } from "../../../shared/children/context";
 
 export interface LaunchArgs extends NodeInputs {
     readonly role: Role;

@@ -10,7 +10,7 @@ import {
 import { checkedText, textField } from "../../../shared/arguments/fields";
 import { refuseIf } from "../../../shared/arguments/rules";
 import { schemaFor } from "../../../shared/arguments/schema";
-import { PRIVATE_RANGES } from "../../../shared/vpc/network";
+import { PRIVATE_RANGES } from "../../../shared/aws/vpc-network";
 import type { SourcesArgs, SubnetArgs } from "../args";
 import { getZoneRegion } from "../placement";
 import { noDuplicates } from "../schema-rules";

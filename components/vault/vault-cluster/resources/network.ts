@@ -7,10 +7,10 @@ import { aws } from "../aws";
 import type { ClusterPlan } from "../plan";
 import { PORTS } from "../node/settings";
 import type { ClusterContext } from "../context";
-import type { DeclareLater } from "../../../shared/access/gate-component";
-import type { Children } from "../../../shared/chain";
+import type { DeclareLater } from "../../../shared/gate-component";
+import type { Children } from "../../../shared/pulumi/chain";
 import { isPlain } from "../../../shared/arguments/plain-values";
-import { createLabelAliases } from "../../../shared/labels";
+import { createLabelAliases } from "../../../shared/children/labels";
 import { nameOutputRanges, namePlainRanges, type RangeList, type RangeRule } from "./range-rules";
 
 const HTTPS_PORT = 443;

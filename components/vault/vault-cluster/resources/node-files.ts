@@ -2,10 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Role } from "@pulumi/aws/iam/role";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
-import type { ComponentContext } from "../../../shared/component-context";
-import type { ArnScope } from "../../../shared/iam/policies";
-import { createRolePolicy } from "../../../shared/iam/role";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import type { ComponentContext } from "../../../shared/children/context";
+import type { ArnScope } from "../../../shared/aws/policies";
+import { createRolePolicy } from "../../../shared/aws/role";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
 import { aws } from "../aws";
 import { locateServiceSecret, packService } from "../node/service";

@@ -11,7 +11,7 @@ import {
     SEAL_ACTIONS,
     type ArnScope,
     type PolicyDocument,
-} from "../../../shared/iam/policies";
+} from "../../../shared/aws/policies";
 import { locateServiceSecret } from "../node/service";
 import { allowSealing, allowTlsFiles } from "../seal/policies";
 

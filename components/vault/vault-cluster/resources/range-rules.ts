@@ -4,8 +4,9 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { createLabelAliases, type DeployedContext } from "../../../shared/labels";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import { createLabelAliases } from "../../../shared/children/labels";
+import type { DeployedContext } from "../../../shared/children/context";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 
 type Ranges = pulumi.Input<pulumi.Input<string>[]>;

@@ -10,7 +10,7 @@ import {
 } from "../../../../provider/vault/nodes/tls-pem";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
-import type { ComponentContext } from "../../../shared/component-context";
+import type { ComponentContext } from "../../../shared/children/context";
 import { nameInputs } from "../../../../provider/engine/classes/dynamic";
 
 export interface TlsSecret {

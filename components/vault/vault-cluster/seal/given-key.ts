@@ -1,14 +1,14 @@
 /** Checks the existing key that `seal.kmsKeyArn` names, and tags the nodes' role for that key's policy. */
 import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
-import { parseKmsKeyId } from "../../../shared/adoption";
-import type { ArnScope } from "../../../shared/iam/policies";
+import { parseKmsKeyId } from "../../../shared/aws/adoption";
+import type { ArnScope } from "../../../shared/aws/policies";
 import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 import { checkKeyRegion, validateKeyMetadata } from "./rules";
-import type { RoleTag } from "../../../shared/iam/role";
+import type { RoleTag } from "../../../shared/aws/role";
 
 const PROPERTY = "seal.kmsKeyArn";
 

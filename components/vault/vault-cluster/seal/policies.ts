@@ -8,7 +8,7 @@ import {
     type ArnScope,
     type PolicyDocument,
     type Statement,
-} from "../../../shared/iam/policies";
+} from "../../../shared/aws/policies";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
 
 export function allowSealing(Sid: string, scope: ArnScope, roles: string | readonly string[]): Statement {

@@ -2,9 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Key } from "@pulumi/aws/kms/key";
 import type { CheckFailure } from "../../../../provider/engine/resource";
-import { failLookup, ignoreNotFound, parseKmsKeyId } from "../../../shared/adoption";
-import type { ArnScope } from "../../../shared/iam/policies";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import { failLookup, ignoreNotFound, parseKmsKeyId } from "../../../shared/aws/adoption";
+import type { ArnScope } from "../../../shared/aws/policies";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";

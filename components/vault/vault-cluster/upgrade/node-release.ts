@@ -13,7 +13,7 @@ import { PORTS, type PlannedSettings } from "../node/settings";
 import type { Volume } from "../node/volumes";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import type { Rollout } from "./rollout";
-import type { TaggedContext } from "../../../shared/component-context";
+import type { TaggedContext } from "../../../shared/children/context";
 import { nameInputs } from "../../../../provider/engine/classes/dynamic";
 import { getSubnetProperty } from "../subnets";
 

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../../provider/engine/classes/engine";
-import type { ComponentContext } from "../../../shared/component-context";
+import type { ComponentContext } from "../../../shared/children/context";
 import { readLastOutputs } from "../../../shared/state/read-state";
 import { rolloutSchema, type Rollout } from "./rollout";
 

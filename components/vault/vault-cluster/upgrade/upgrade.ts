@@ -1,7 +1,7 @@
 /** Plans a Vault cluster's upgrade from the nodes that run on AWS, and how many nodes the deployment waits for. */
 import type * as pulumi from "@pulumi/pulumi";
 import { getMocks } from "../../../../provider/engine/classes/internals";
-import { warn, warnNow } from "../../../shared/warn";
+import { warn, warnNow } from "../../../shared/pulumi/warn";
 import type { ClusterPlan } from "../plan";
 import { partitionInstances } from "../aws-lookups";
 import type { ExistingCluster } from "../existing-cluster";

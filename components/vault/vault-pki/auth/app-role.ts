@@ -1,7 +1,7 @@
 /** Creates a Vault AppRole with a single policy, and a response-wrapped secret id for it. */
 import * as pulumi from "@pulumi/pulumi";
-import { listDependencies } from "../../../shared/chain";
-import { withoutDependencies } from "../../../shared/output-dependencies";
+import { listDependencies } from "../../../shared/pulumi/chain";
+import { withoutDependencies } from "../../../shared/pulumi/output-dependencies";
 import { registerNamespace } from "../../namespaces";
 import type { AppRoleProperty } from "../schema";
 import type { AppRoleArgs } from "../args";

@@ -4,7 +4,7 @@ import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import { normaliseListFolder } from "../../../../provider/pki/offline/list-address";
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
-import type { ResourceChain } from "../../../shared/chain";
+import type { ResourceChain } from "../../../shared/pulumi/chain";
 import type { PkiContext, Retention } from "../context";
 import { AUTHORITY_DESCRIPTION } from "../existing/survey";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
@@ -12,7 +12,7 @@ import type { VaultPkiSettings } from "../settings";
 import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
 import type { TransformOptions } from "../transforms";
 import { loadVault } from "../vault";
-import { withoutDependencies } from "../../../shared/output-dependencies";
+import { withoutDependencies } from "../../../shared/pulumi/output-dependencies";
 
 export interface Authority {
     /** The CSR for the CA's newest key, PEM. */

@@ -23,8 +23,8 @@ import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument, nameComponent, withNaming } from "../../../../provider/shared/text/naming";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
-import type { DeployedContext } from "../../../shared/labels";
-import { inform } from "../../../shared/warn";
+import type { DeployedContext } from "../../../shared/children/context";
+import { inform } from "../../../shared/pulumi/warn";
 import type { ValidatedIssuer } from "./issuer";
 
 /** Resolves to whether the root is a new one that no OfflineAuthority vouches for, which the lock-out check refuses. */

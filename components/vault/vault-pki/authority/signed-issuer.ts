@@ -12,8 +12,8 @@ import type { VaultPkiSettings } from "../settings";
 import { LookupGuard } from "../transforms";
 import { loadVault } from "../vault";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
-import { withoutDependencies } from "../../../shared/output-dependencies";
-import { withMockFallback } from "../../../shared/mock-fallback";
+import { withoutDependencies } from "../../../shared/pulumi/output-dependencies";
+import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { nameArgument, nameOutput, nameProperty } from "../../../../provider/shared/text/naming";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
-import type { PolicyDocument } from "../../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../../components/shared/aws/policies";
 import { formatKmsSealBlock } from "../../../../components/vault/vault-backup/jobs/drill";
 import {
     buildCopyPolicy,

@@ -1,7 +1,7 @@
 /** The trust policy of the nodes' role on a server that enforces it: nobody of the account can take the role. */
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
-import type { PolicyDocument } from "../../../../components/shared/iam/policies";
+import type { PolicyDocument } from "../../../../components/shared/aws/policies";
 import { buildNodeTrustPolicy } from "../../../../components/vault/vault-cluster/resources/policies";
 import { findMoto } from "../../../../tools/services/aws/moto";
 import type { AwsCall } from "../../../oracles/aws/boto";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { before, describe, it } from "mocha";
-import type { Statement } from "../../../../components/shared/iam/policies";
+import type { Statement } from "../../../../components/shared/aws/policies";
 import {
     buildNodeTrustPolicy,
     buildSessionManagerPolicy,

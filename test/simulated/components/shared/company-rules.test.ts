@@ -1,7 +1,7 @@
 /** A company's permissions boundary reaches every role of every component, and its tags every taggable child. */
 import { afterAll, beforeAll, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { findDependencies } from "../../../../components/shared/output-dependencies";
+import { findDependencies } from "../../../../components/shared/pulumi/output-dependencies";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { deploy } from "../../../../sdk/testing";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { Policy } from "@pulumi/aws/iam/policy";
 import * as pulumi from "@pulumi/pulumi";
-import { withImports } from "../../../../components/shared/adoption";
+import { withImports } from "../../../../components/shared/aws/adoption";
 import { Component } from "../../../../components/shared/component";
 import { FederatedCredentials, type FederatedRoleArgs } from "../../../../sdk/aws";
 import { deploy, type DeployOptions } from "../../../../sdk/testing";

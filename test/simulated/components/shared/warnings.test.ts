@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { afterAll, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { Component } from "../../../../components/shared/component";
 import { watchSecrets } from "../../../../components/shared/arguments/secret-values";
-import { inform, report, warn, warnNow } from "../../../../components/shared/warn";
+import { inform, report, warn, warnNow } from "../../../../components/shared/pulumi/warn";
 import { COMPONENTS } from "../../../../provider/catalogue";
 import { readStoredWarnings } from "../../../../provider/engine/state/stored-warnings";
 import { toWarnings } from "../../../../provider/shared/access/result";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { assessStack } from "../../../../cli/status/assess";
-import { createAwsLoader } from "../../../../components/shared/aws";
+import { createAwsLoader } from "../../../../components/shared/pulumi/aws";
 import { parseStateDetails } from "../../../../provider/engine/state/exported-state";
 import { shellQuote } from "../../../../provider/shared/text/shell-quote";
 import {

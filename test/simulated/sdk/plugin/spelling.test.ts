@@ -1,7 +1,7 @@
 /** A program's language decides how messages spell arguments, and nothing that is deployed. */
 import { MARK } from "../../../support/shared/languages/marked-spelling";
 import { afterAll, expect, it } from "@jest/globals";
-import { PROTECTED_SUFFIX } from "../../../../components/shared/anchor";
+import { PROTECTED_SUFFIX } from "../../../../components/shared/children/anchor";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { setLanguage } from "../../../../provider/shared/text/naming";
 import type { Child } from "../../../support/shared/components/children";

@@ -1,5 +1,5 @@
 /** The IAM policies of one VaultCluster, with alarms and an audit log. */
-import { buildPublishPolicy } from "../../../../components/shared/event-rules";
+import { buildPublishPolicy } from "../../../../components/shared/aws/event-rules";
 import { buildAuditPolicy } from "../../../../components/vault/vault-cluster/audit/log-group";
 import {
     buildNodePolicy,

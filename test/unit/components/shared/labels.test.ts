@@ -1,6 +1,6 @@
 /** Which deployed child a renamed label takes over. */
 import { describe, expect, test } from "@jest/globals";
-import { matchLabels } from "../../../../components/shared/labels";
+import { matchLabels } from "../../../../components/shared/children/labels";
 
 describe("labels", () => {
     const match = (before: Record<string, string>, after: Record<string, string | undefined>) =>

@@ -4,7 +4,7 @@ import { describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { Component } from "../../../../components/shared/component";
 import { watchSecrets } from "../../../../components/shared/arguments/secret-values";
-import { inform, logError, warn } from "../../../../components/shared/warn";
+import { inform, logError, warn } from "../../../../components/shared/pulumi/warn";
 import { createResourceLog } from "../../../../provider/cloudhsm/classes/log";
 import { formatRows } from "../../../../provider/shared/access/table";
 import { AccountMfa, outscale } from "../../../../sdk";

@@ -1,6 +1,6 @@
 /** Which downloads are within egress ranges, for nodes and for drills. */
 import { expect, jest, test } from "@jest/globals";
-import { findObstacle } from "../../../../components/shared/vpc/egress";
+import { findObstacle } from "../../../../components/shared/aws/vpc-egress";
 import { locateDownload } from "../../../../components/vault/download-hosts";
 import { getPluginEgressWarning } from "../../../../components/vault/vault-backup/jobs/drill";
 import { parseRange } from "../../../../provider/shared/ranges";

@@ -4,7 +4,7 @@ import { describe, expect, jest, test } from "@jest/globals";
 import { getAnchorName } from "../../../../support/shared/components/anchor";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceResponse } from "@pulumi/pulumi/proto/resource_pb";
-import { GateComponent } from "../../../../../components/shared/access/gate-component";
+import { GateComponent } from "../../../../../components/shared/gate-component";
 import { readText } from "../../../../../components/shared/access/setting-values";
 import { startProgram } from "../../../../../sdk/testing/program";
 import { createProviders } from "../../../../../sdk/testing/providers/create-providers";

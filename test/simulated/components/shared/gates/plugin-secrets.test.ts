@@ -14,7 +14,7 @@ import {
     withDeployRole,
     type Kind,
 } from "../../../../unit/components/shared/gates/programs";
-import { warnNow } from "../../../../../components/shared/warn";
+import { warnNow } from "../../../../../components/shared/pulumi/warn";
 
 useGates();
 

@@ -3,7 +3,7 @@ import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import type { HsmClusterArgs } from "../../../../../components/cloudhsm/hsm-cluster/args";
 import { HsmCluster } from "../../../../../components/cloudhsm/hsm-cluster/hsm-cluster";
-import { findDependencies } from "../../../../../components/shared/output-dependencies";
+import { findDependencies } from "../../../../../components/shared/pulumi/output-dependencies";
 import { childrenWith, settled, type Child } from "../../../../support/shared/components/children";
 import { ceremony, LEAST } from "./fixture";
 

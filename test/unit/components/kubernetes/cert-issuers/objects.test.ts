@@ -10,7 +10,7 @@ import {
     resolveCertManager,
 } from "../../../../../components/kubernetes/cert-issuers/cert-manager-settings";
 import { buildDnsPolicy } from "../../../../../components/kubernetes/cert-issuers/policies";
-import { irsaTrustPolicy, podIdentityTrustPolicy } from "../../../../../components/shared/iam/policies";
+import { irsaTrustPolicy, podIdentityTrustPolicy } from "../../../../../components/shared/aws/policies";
 import {
     ACME,
     parseIssuers,

@@ -1,7 +1,10 @@
 /** What each object of GatewayTls depends on, and that all faults of its arguments come at once. */
 import * as pulumi from "@pulumi/pulumi";
 import { expect, test } from "@jest/globals";
-import { withoutDependencies, findDependencies } from "../../../../../components/shared/output-dependencies";
+import {
+    withoutDependencies,
+    findDependencies,
+} from "../../../../../components/shared/pulumi/output-dependencies";
 import type { GatewayTlsArgs } from "../../../../../components/kubernetes/gateway-tls/args";
 import { GatewayTls } from "../../../../../components/kubernetes/gateway-tls/gateway-tls";
 import { LEAST, PLAIN, refusals, RULE, parseAndPlan } from "../../../../support/kubernetes/gateway-arguments";

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from "@jest/globals";
 import { z } from "zod";
 import { parseArgs } from "../../../../../components/shared/arguments/parse-args";
-import { createGuard } from "../../../../../components/shared/guard";
+import { createGuard } from "../../../../../components/shared/pulumi/guard";
 
 const warned: string[] = [];
 beforeAll(() => {

@@ -2,7 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment";
 import { setTimeout as sleep } from "node:timers/promises";
-import { GateComponent } from "../../../../../components/shared/access/gate-component";
+import { GateComponent } from "../../../../../components/shared/gate-component";
 import { deploy } from "../../../../../sdk/testing";
 
 interface Steps {

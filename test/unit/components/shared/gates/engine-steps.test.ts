@@ -1,7 +1,7 @@
 /** What a gate does if the engine skips, replaces or fails a grant. test/rehearsal/shared/engine-options has the real engine. */
 import { afterEach, describe, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import { ACCESS_PROPERTIES } from "../../../../../components/shared/drift/grant-values";
+import { ACCESS_PROPERTIES } from "../../../../../components/shared/grants/grant-values";
 import { SIGNATURE_KEY } from "../../../../../provider/engine/state/exported-state";
 import { findHoldings } from "../../../../../provider/engine/state/stack-export";
 import { deploy, type TestStack } from "../../../../../sdk/testing";

@@ -1,6 +1,6 @@
 /** Which values of a grant count as the planned ones. */
 import { expect, test } from "@jest/globals";
-import { digestValues } from "../../../../../components/shared/drift/grant-values";
+import { digestValues } from "../../../../../components/shared/grants/grant-values";
 import { markPolicy } from "../../../../../components/vault/ownership/decision";
 
 const trust = (sub: string | string[], ...more: object[]) =>

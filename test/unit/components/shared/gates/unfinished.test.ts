@@ -1,17 +1,17 @@
 /** What an update stores of its writes, and what the next makes of the service's answer. test/e2e/shared/unfinished-update has the real engine. */
 import { describe, expect, jest, test } from "@jest/globals";
-import { completeAttempt } from "../../../../../components/shared/access/attempt";
-import { describeBefore, listPending } from "../../../../../components/shared/access/last-update";
-import { lacksChange } from "../../../../../components/shared/access/left-out";
+import { completeAttempt } from "../../../../../components/shared/grants/attempt";
+import { describeBefore, listPending } from "../../../../../components/shared/grants/last-update";
+import { lacksChange } from "../../../../../components/shared/grants/left-out";
 import {
     describeCreate,
     isRelabelled,
     listChanges,
     mergeWrites,
-} from "../../../../../components/shared/access/planned-writes";
-import type { GrantKind } from "../../../../../components/shared/access/services";
-import { compareWithService, findLeftovers } from "../../../../../components/shared/access/unfinished";
-import { digestValue } from "../../../../../components/shared/drift/grant-values";
+} from "../../../../../components/shared/grants/planned-writes";
+import type { GrantKind } from "../../../../../components/shared/grants/services";
+import { compareWithService, findLeftovers } from "../../../../../components/shared/grants/unfinished";
+import { digestValue } from "../../../../../components/shared/grants/grant-values";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import type { Attempt, Write } from "../../../../../provider/shared/access/attempt";
 import { disagreementError } from "../../../../../provider/shared/text/disagreement";

@@ -1,6 +1,6 @@
 /** Checks VaultCluster's arguments as its constructor does, without declaring anything. */
 import { findArgFailures, parseArgs } from "../../../../../components/shared/arguments/parse-args";
-import type { Guard } from "../../../../../components/shared/guard";
+import type { Guard } from "../../../../../components/shared/pulumi/guard";
 import type { VaultClusterArgs } from "../../../../../components/vault/vault-cluster/args";
 import { planCluster } from "../../../../../components/vault/vault-cluster/plan";
 import { createClusterSchema } from "../../../../../components/vault/vault-cluster/schema";

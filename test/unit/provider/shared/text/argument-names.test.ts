@@ -13,10 +13,10 @@ const names = listPropertyNames(readGeneratedSchema());
 const EXCEPTIONS = [
     // Lists of names, separated by spaces.
     "components/aws/federated-credentials/adoption/look-up.ts",
-    "components/shared/drift/grant-values.ts",
+    "components/shared/grants/grant-values.ts",
     "components/shared/arguments/no-value.ts",
     "components/aws/look-up-grants.ts",
-    "components/shared/drift/writes.ts",
+    "components/shared/grants/writes.ts",
     "provider/shared/access/record.ts",
     "provider/aws/access/resource-policies.ts",
     "provider/review/shared-objects.ts",
@@ -27,7 +27,7 @@ const EXCEPTIONS = [
     "provider/cloudhsm/quorum/policy.ts",
     "provider/pki/x509/revocation-list.ts",
     // A resource's name, the text of a deployed alert, and texts that older releases have stored.
-    "components/shared/anchor.ts",
+    "components/shared/children/anchor.ts",
     "components/vault/vault-monitoring/alerts.ts",
     "provider/shared/access/stored/",
 ];

@@ -1,6 +1,6 @@
 /** The policies, statement by statement: what each allows, on what, and nothing else. */
 import { expect, test } from "@jest/globals";
-import type { ArnScope } from "../../../../../../components/shared/iam/policies";
+import type { ArnScope } from "../../../../../../components/shared/aws/policies";
 import {
     buildSealKeyPolicy,
     buildNodePolicy,
