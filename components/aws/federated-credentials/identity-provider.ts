@@ -1,10 +1,10 @@
-/** Decides when the identity provider loses Pulumi's `protect` option, so that a confirmed change can replace it. */
-import type * as pulumi from "@pulumi/pulumi";
+/** Declares the identity provider, and lifts its `protect` option so that a confirmed change can replace it. */
+import * as pulumi from "@pulumi/pulumi";
 import { canRunProviders, hasTestingMocks } from "../../../provider/engine/classes/engine";
 import { formatField } from "../../../provider/shared/access/table";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
-import type { Guard } from "../../shared/pulumi/guard";
+import { createInputGate, type Guard } from "../../shared/pulumi/guard";
 import type { ComponentContext, DeployedContext } from "../../shared/children/context";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
@@ -12,16 +12,84 @@ import { resolvePlanned } from "../../shared/arguments/planned-values";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { listClauses } from "../../../provider/shared/iam/clauses";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import type { Existing } from "./adoption/existing";
+import { refuseTakenProvider, type Existing } from "./adoption/existing";
 import type { Declared } from "./declared";
 import type { FederationSettings } from "./schema";
+import { aws } from "./aws";
+import type { FederationContext } from "./context";
+import { cleanMetadata, withFormerKeys } from "./saml-metadata";
+
+export interface IdentityProvider {
+    readonly resource: pulumi.CustomResource;
+    readonly arn: pulumi.Output<string>;
+    /** Rejects in a preview if the account already has such a provider. */
+    readonly isFree: Promise<void>;
+}
+
+export function declareProvider(context: FederationContext, settings: FederationSettings): IdentityProvider {
+    const { deployer } = context;
+    const passed = Promise.race([context.passed, deployer.childReleased]);
+    const resource = createIamProvider(
+        { ...context, gate: createInputGate(passed) },
+        settings,
+        buildProviderProtection(context.protection, settings, passed),
+    );
+    context.setProvider(resource);
+    const isFree = context.guard(() =>
+        refuseTakenProvider(context, settings, resource, deployer.findAwsProvider),
+    );
+    // The ARN contains the issuer, and so is a secret if that is.
+    const arn = pulumi
+        .all([resource.arn, (settings.saml ?? settings.oidc)?.existingArn, settings.oidc?.issuer])
+        .apply(([own, existingArn]) => existingArn ?? own);
+    return { resource, arn, isFree };
+}
+
+function createIamProvider(
+    { name, parent, tags, gate }: FederationContext,
+    settings: FederationSettings,
+    protection: pulumi.CustomResourceOptions,
+): pulumi.CustomResource & { readonly arn: pulumi.Output<string> } {
+    const { saml, oidc } = settings;
+    const { adoptArn, existingArn } = saml ?? oidc ?? {};
+    // Under this name, a read also makes Pulumi let go of a provider that the component has owned so far.
+    if (existingArn !== undefined) {
+        const type = oidc
+            ? aws("iam/openIdConnectProvider").OpenIdConnectProvider
+            : aws("iam/samlProvider").SamlProvider;
+        return type.get(`${name}-provider`, gate(existingArn), undefined, { parent });
+    }
+    // Other roles may trust an adopted provider, and it admits nobody by itself.
+    const adoption = adoptArn !== undefined && { import: adoptArn, retainOnDelete: true };
+    const opts = { parent, ...protection, ...adoption };
+    if (oidc !== undefined) {
+        return new (aws("iam/openIdConnectProvider").OpenIdConnectProvider)(
+            `${name}-provider`,
+            { url: gate(oidc.issuer), clientIdLists: oidc.clientIds, tags },
+            opts,
+        );
+    }
+    const { metadata = "", formerMetadata } = saml ?? {};
+    const samlMetadataDocument = pulumi
+        .output({ metadata, formerMetadata })
+        .apply((texts) =>
+            texts.formerMetadata === undefined
+                ? cleanMetadata(texts.metadata)
+                : withFormerKeys(texts.metadata, texts.formerMetadata),
+        );
+    return new (aws("iam/samlProvider").SamlProvider)(
+        `${name}-provider`,
+        { name: gate(saml?.name ?? name), samlMetadataDocument, tags },
+        opts,
+    );
+}
 
 /**
  * Returns the provider's options. `protect` would refuse a replacement, so it is lifted for the one deployment that
  * `allowLockout` confirms. The protected access record depends on the provider, and blocks
  * `destroy` meanwhile. A preview also lifts it for an unknown issuer, which it takes for a replacement.
  */
-export function buildProviderProtection(
+function buildProviderProtection(
     protection: ComponentContext["protection"],
     { allowLockout, oidc, roles }: FederationSettings,
     passed: Promise<{ readonly isConfirmed: boolean }>,
