@@ -24,6 +24,8 @@ export interface TestRun {
     readonly files: readonly string[];
     readonly workers: number;
     readonly environment?: NodeJS.ProcessEnv;
+    /** For jest: runs only the tests whose full titles match. The others do not count as skipped. */
+    readonly titles?: RegExp;
 }
 
 /** Runs a command with node_modules/.bin on PATH. Any exit code but 0 is one failure, with the end of the log. */
@@ -72,6 +74,7 @@ export async function runCommand(
 }
 
 export function runJest(run: TestRun): Promise<Counts> {
+    const { titles } = run;
     const report = ["--json", `--outputFile=${getReportPath(run.name, "json")}`];
     const reporters = ["--reporters=default", "--reporters=./tools/jest/reporter.cjs"];
     const command = [
@@ -79,10 +82,17 @@ export function runJest(run: TestRun): Promise<Counts> {
         ...reporters,
         `--maxWorkers=${run.workers}`,
         "--forceExit",
+        ...(titles === undefined ? [] : [`--testNamePattern=${titles.source}`]),
         ...report,
         "--runTestsByPath",
     ];
-    return runTests(run, command, parseJestCounts);
+    return runTests(run, command, (json) => parseJestCounts(json, titles));
+}
+
+/** Returns the seconds that each file took in the last run of jest by this name, from tools/jest/reporter.cjs. */
+export function readFileTimes(name: string): ReadonlyMap<string, number> {
+    const lines = readFileSync(getReportPath(name, "log"), "utf8").matchAll(/^-- (\S+): ([\d.]+) s$/gm);
+    return new Map([...lines].map(([, path = "", seconds]) => [path, Number(seconds)]));
 }
 
 export function runMocha(run: TestRun): Promise<Counts> {

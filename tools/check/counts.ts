@@ -46,8 +46,8 @@ const jestTest = z.object({ fullName: z.string(), status: z.string(), failureMes
 const jestFile = z.object({ name: z.string(), message: z.string(), assertionResults: z.array(jestTest) });
 const jestReport = z.object({ testResults: z.array(jestFile) });
 
-/** A test file that fails to load counts as one failure. */
-export function parseJestCounts(report: unknown): Counts {
+/** A test file that fails to load counts as one failure. A test that `titles` has left out does not count. */
+export function parseJestCounts(report: unknown, titles?: RegExp): Counts {
     const files = jestReport.parse(report).testResults.map(({ name, message, assertionResults: tests }) => {
         const failed = tests
             .filter(({ status }) => status === "failed")
@@ -57,7 +57,8 @@ export function parseJestCounts(report: unknown): Counts {
             failed: failed.length === 0 && message !== "" ? [formatFailure(name, "", message)] : failed,
             skipped: tests
                 .filter(({ status }) => !["passed", "failed"].includes(status))
-                .map((test) => test.fullName),
+                .map((test) => test.fullName)
+                .filter((title) => titles?.test(title) ?? true),
         };
     });
     return sumCounts(files);

@@ -5,14 +5,16 @@ import { join, resolve } from "node:path";
 import { formatElapsed } from "../progress";
 import { OLDER_PULUMI } from "../pulumi/install/version";
 import { killAllDescendants, TERMINATION_SIGNALS } from "../pulumi/processes";
-import { REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands";
+import { readFileTimes, REPORTS, runCommand, runJest, runMocha, type TestRun } from "./commands";
 import { countFailures, failSkips, sumCounts, type Counts } from "./counts";
+import { CAPABILITIES, createTitlePattern } from "./coverage";
 import {
     createPlan,
     describeRemainder,
     HELP,
     isInSuite,
     isMostlyWaiting,
+    isSweepFor,
     sortLongestFirst,
     UsageError,
     type Plan,
@@ -20,11 +22,13 @@ import {
 import { selectPrograms } from "./programs";
 import { deriveSeedFromCommit, selectRepeats } from "./rehearsal";
 import { installPrograms } from "./setup";
+import { selectSlowTests, UPDATE_SLOW_TESTS, writeSlowTests } from "./slow-tests";
 
 /** Each core runs up to three test files with their servers, which need about 4 GiB together. */
 const CORES = Math.max(1, Math.min(availableParallelism(), Math.round(totalmem() / 4 / 1024 ** 3)));
 const CODE_FOLDERS =
     "provider workloads components policy sdk cli emulators generated test tools bench examples";
+const UNIT_TESTS = "unit tests";
 const TOOLS = [
     ["format", ["oxfmt", "--check"]],
     // oxlint also checks types.
@@ -37,9 +41,8 @@ async function runNpmTest(plan: Plan): Promise<Counts> {
     const installed = installPrograms(selectPrograms(plan));
     const build = await buildPackage(plan);
     if (build.failed.length > 0) return build;
-    const isSimulating = plan.tests.some((path) => isInSuite(path, "simulated"));
-    const name = isSimulating ? "unit tests and simulated deployments" : "unit tests";
-    const unitTests = runJest(describeRun(name, plan.tests.filter(isJestTest)));
+    const name = plan.capabilities === CAPABILITIES ? "quick unit tests" : "unit and simulated tests";
+    const unitTests = runJestFor(plan, name, plan.tests.filter(isJestTest));
     const others = plan.tests.filter((path) => !isJestTest(path));
     const mainJob = installed.then((setup) =>
         setup.failed.length > 0 ? setup : runMocha(describeRun("the program of README", others)),
@@ -57,9 +60,9 @@ async function runCheck(plan: Plan): Promise<Counts> {
     const simulated = tests.filter((path) => isInSuite(path, "simulated"));
     const counts = await Promise.all([
         ...tools.map(([step, command]) => runCommand(step, command)),
-        runJest(describeRun("simulated deployments", simulated)),
+        runJestFor(plan, "simulated deployments", simulated),
     ]);
-    counts.push(await runJest(describeRun("unit tests", unitTests)));
+    counts.push(await runJestFor(plan, UNIT_TESTS, unitTests));
 
     const others = sortLongestFirst(tests.filter((path) => !isJestTest(path)));
     const working = describeRun(
@@ -68,6 +71,25 @@ async function runCheck(plan: Plan): Promise<Counts> {
     );
     const waiting = describeRun("waiting tests", others.filter(isMostlyWaiting), 2 * CORES);
     return sumCounts([...counts, ...(await Promise.all([working, waiting].map(runMocha)))]);
+}
+
+/** Runs the sweeps after the other files, and only for the components of the plan's capabilities. */
+async function runJestFor(plan: Plan, name: string, files: readonly string[]): Promise<Counts> {
+    const { whole = [], sweeps = [] } = Object.groupBy(files, (path) =>
+        isSweepFor(plan, path) ? "sweeps" : "whole",
+    );
+    const titles = createTitlePattern(plan.capabilities);
+    return sumCounts([
+        await runJest(describeRun(name, whole)),
+        await runJest({ ...describeRun(`shared ${name}`, sweeps), titles }),
+    ]);
+}
+
+/** A failed file may have ended early, so only a run without failures changes the list. */
+async function updateSlowTests(plan: Plan): Promise<Counts> {
+    const counts = await runCheck(plan);
+    if (counts.failed.length === 0) writeSlowTests(selectSlowTests(readFileTimes(UNIT_TESTS)));
+    return counts;
 }
 
 /** Runs one part for each capability. Each has its own setup and verdict, and a failed one does not stop the others. */
@@ -161,6 +183,7 @@ async function main([command = "", ...words]: readonly string[]): Promise<void> 
     );
     const plan = createPlan(command, words, paths);
     if (command === "test") printSummary(await runNpmTest(plan), describeRemainder(plan));
+    else if (words.includes(UPDATE_SLOW_TESTS)) printSummary(await updateSlowTests(plan));
     else printSummary(await (plan.steps.includes("rehearsal") ? runRehearsal(plan) : runCheck(plan)));
 }
 

@@ -39,7 +39,8 @@ import { findHaproxy } from "../services/vault/haproxy";
 import * as vault from "../services/vault/programs";
 import { findSealPlugin } from "../services/vault/seal-plugin";
 import { findSeaweedFs } from "../services/vault/seaweedfs";
-import { CAPABILITIES, MAIN_JOB, type Capability, type Plan } from "./plan";
+import { CAPABILITIES, findOwner, type Capability } from "./coverage";
+import { isInSuite, MAIN_JOB, type Plan } from "./plan";
 import type { Program } from "./setup";
 import { findSdk, SDK_VERSIONS } from "../pulumi/install/sdk-versions";
 
@@ -176,5 +177,8 @@ const FOR_REHEARSAL: readonly Entry[] = [
 export function selectPrograms({ steps, capabilities, tests }: Plan): readonly Program[] {
     if (!steps.includes("setup")) return tests.includes(MAIN_JOB) ? [PULUMI] : [];
     const entries = steps.includes("rehearsal") ? [...FOR_CI, ...FOR_REHEARSAL] : FOR_CI;
-    return [PULUMI, ...entries.filter(({ users }) => users.some((user) => capabilities.includes(user)))];
+    // A test from another capability's folder needs that capability's programs.
+    const withServers = tests.filter((path) => !isInSuite(path, "unit", "simulated", "explore"));
+    const owners = new Set([...capabilities, ...withServers.map(findOwner)]);
+    return [PULUMI, ...entries.filter(({ users }) => users.some((user) => owners.has(user)))];
 }

@@ -2,18 +2,20 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { parse } from "yaml";
+import { CAPABILITIES } from "../../../../tools/check/coverage";
 import {
-    CAPABILITIES,
     createPlan,
     describeRemainder,
     GATE_TESTS,
     isMostlyWaiting,
+    isSweepFor,
     MAIN_JOB,
     sortLongestFirst,
     UsageError,
 } from "../../../../tools/check/plan";
 import { selectPrograms } from "../../../../tools/check/programs";
 import { selectRepeats } from "../../../../tools/check/rehearsal";
+import { readSlowTests } from "../../../../tools/check/slow-tests";
 
 const PATHS = readdirSync("test", { recursive: true, encoding: "utf8" }).map((path) => `test/${path}`);
 const plan = (command: string, ...words: string[]) => createPlan(command, words, PATHS);
@@ -64,29 +66,55 @@ test("`npm test` simulates deployments only for a named capability, and says wha
     expect(describeRemainder(named)).toContain("`npm run check -- ssh`: 1 in test/e2e.");
 });
 
-test("CI's two commands together are the check", () => {
+test("CI's two commands together run each file of the check once", () => {
+    expect(readFileSync(".ci/run", "utf8")).toMatch(
+        /&& npm test\) .*\nnpm run --silent check -- --after-test /,
+    );
     const rest = plan("check", "--after-test");
-    expect(plan("test").tests).toContain(MAIN_JOB);
     expect([...plan("test").tests, ...rest.tests].sort()).toEqual(plan("check").tests);
     expect(rest.steps).toEqual(plan("check").steps);
 });
 
-test("a capability selects the files whose first capability folder it is", () => {
-    const own = ["test/e2e/ssh/a.test.ts", "test/unit/cli/ssh/vault/b.test.ts"];
-    const paths = [...own, "test/e2e/status/c.test.ts", "test/rehearsal/ssh/d.test.ts"];
-    expect(createPlan("check", ["ssh"], paths).tests).toEqual(own);
-    expect(createPlan("test", ["ssh"], paths).tests).toEqual([own[1]]);
-    expect(createPlan("check", ["shared"], paths).tests).toEqual([paths[2]]);
-    expect(createPlan("check", ["rehearsal", "ssh"], paths).tests).toEqual([paths[3]]);
+test("plain `npm test` deploys README's program, and sees each gate refuse a lock-out", () => {
+    expect(plan("test").tests).toContain(MAIN_JOB);
+    expect(plan("test").tests).toContain("test/unit/components/shared/gates/refusals.test.ts");
 });
 
-test("each capability also runs the test of what releases declare, which only one part of the rehearsal repeats", () => {
+test("plain `npm test` leaves the slow unit tests to their capabilities", () => {
+    const slow = readSlowTests().intersection(new Set(PATHS));
+    expect(new Set(plan("check", "unit").tests).difference(new Set(plan("test").tests))).toEqual(slow);
+    const byCapability = new Set(CAPABILITIES.flatMap((name) => plan("test", name).tests));
+    expect([...slow.difference(byCapability)]).toEqual([]);
+});
+
+test("the list of slow tests is updated from a run of all unit tests", () => {
+    expect(plan("check", "--update-slow-tests")).toEqual(plan("check", "unit"));
+    expect(() => plan("check", "--update-slow-tests", "ssh")).toThrow(UsageError);
+});
+
+test("a capability selects each simulated test that names its component, in whatever folder", () => {
+    const naming = plan("check", "simulated").tests.filter((path) =>
+        /^(?! *(\/?\*|\/\/)).*\bFederatedCredentials\b/m.test(readFileSync(path, "utf8")),
+    );
+    expect(naming.filter((path) => path.includes("/shared/")).length).toBeGreaterThan(10);
+    for (const command of ["test", "check"])
+        expect(plan(command, "aws").tests).toEqual(expect.arrayContaining(naming));
+    expect(plan("test", "aws").tests.filter((path) => path.includes("/provider/vault/"))).toEqual([]);
+});
+
+test("each capability with a component runs the test of what releases declare, which only one part of the rehearsal repeats", () => {
     const file = "test/unit/sdk/released-declarations.test.ts";
-    expect(plan("test", "vault").tests).toContain(file);
-    expect(plan("check", "ssh").tests).toContain(file);
+    expect(CAPABILITIES.filter((name) => !plan("test", name).tests.includes(file))).toEqual(["fleet"]);
     expect(CAPABILITIES.filter((name) => plan("check", "rehearsal", name).candidates.includes(file))).toEqual(
         ["shared"],
     );
+});
+
+test("a sweep leaves out other components only where `shared` is not chosen, and a capability's own test never", () => {
+    const [sweep, own] = ["test/simulated/sdk/a.test.ts", "test/simulated/components/ssh/a.test.ts"];
+    const plans = [plan("test", "aws"), plan("test", "aws", "shared"), plan("check")];
+    expect(plans.map((each) => isSweepFor(each, sweep))).toEqual([true, false, false]);
+    expect(plans.map((each) => isSweepFor(each, own))).toEqual([false, false, false]);
 });
 
 test.each([["slow"], ["explore fleet"], ["rehearsal e2e"]])(
@@ -105,7 +133,9 @@ test("each command installs only what it needs", () => {
     expect(listPrograms("test")).toEqual(["the Pulumi CLI"]);
     expect(listPrograms("test", "vault")).toEqual([]);
     expect(listPrograms("check", "vault")).toContain("OpenBao");
-    expect(listPrograms("check", "outscale")).not.toContain("OpenBao");
+    expect(listPrograms("check", "rehearsal", "outscale")).not.toContain("OpenBao");
+    // The released gates cover OUTSCALE, and need Vault too.
+    expect(listPrograms("check", "outscale")).toContain("OpenBao");
     expect(listPrograms("check")).not.toContain("the Kubernetes provider");
     expect(listPrograms("check", "rehearsal")).toContain("the Kubernetes provider");
     expect(listPrograms("check")).not.toContain("the older Pulumi CLI");
