@@ -6,7 +6,8 @@ import { waitForCheck } from "./pulumi/chain";
 import { Component, type ComponentKind } from "./component";
 import type { Context } from "./children/context";
 import { checkAccess, type AccessCheck } from "./access/check-access";
-import type { AccessDeclaration } from "./access/facts";
+import type { AccessDeclaration, Check } from "./access/declaration";
+import { GateUpdate } from "./grants/gate-update";
 import { decidesAccess, isGrant, type Compared, type Grant, type Grants } from "./grants/grants";
 import type { Completion } from "./access/record";
 import { assertNotMoved, findExemption } from "./grants/replacements";
@@ -15,7 +16,7 @@ import { GrantWrites } from "./grants/writes";
 import { withTransformation } from "./pulumi/transformations";
 
 interface GateInternals {
-    check?: AccessCheck & { readonly context: Omit<Context, "tags"> };
+    check?: AccessCheck & Check;
     /** By name suffix: whether the child is the component's own. */
     readonly grants: Map<string, boolean>;
     readonly declared: (Grant & { readonly isOwn: boolean })[];
@@ -86,9 +87,17 @@ export abstract class GateComponent extends Component {
             listOwn: () => declared.filter(({ isOwn, suffix }) => isOwn || grants.get(suffix) === true),
             keys,
         };
-        const check = checkAccess(context, declaration, own, writes, services);
-        this.__gate.check = { ...check, context };
-        return check.passed;
+        const update = new GateUpdate(context, own, writes, services);
+        // The cast is safe: the check hands the declaration's functions only its own inputs and rights.
+        const check = {
+            context,
+            declaration: declaration as AccessDeclaration<object>,
+            grants: own,
+            writes,
+            update,
+        };
+        this.__gate.check = { ...check, ...checkAccess(check) };
+        return this.__gate.check.passed;
     }
 
     /**
@@ -166,10 +175,10 @@ function watchGrant(
         const exemption = findExemption(grant);
         // A constructor may declare a setting before it starts the check.
         const checked = Promise.resolve().then(async () => {
-            const { context, release } = requireCheck(gate);
+            const { context, passed, update } = requireCheck(gate);
             if (exemption !== undefined) await assertNotMoved(context, grant, exemption);
             // A child that waits for no verdict is released by its hook.
-            if (isGrant(grant.type)) await release(grant);
+            if (isGrant(grant.type)) await passed.then(() => update.release(grant));
         });
         const { props, opts } = child;
         return {

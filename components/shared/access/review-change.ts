@@ -1,29 +1,22 @@
 /** Reviews a gate's whole change once its rights are known, and prints its tables and warnings (docs/adr/0043). */
-import { subtractGates, type Attempt } from "../../../provider/shared/access/attempt";
+import { subtractGates } from "../../../provider/shared/access/attempt";
 import type { AccessResult } from "../../../provider/shared/access/result";
 import { changesSecretEntries, reviewAccess } from "../../../provider/shared/access/review";
 import type { History } from "../../../provider/shared/access/stored/record";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
-import { joinNames } from "../../../provider/shared/text/join-names";
 import { nameComponent } from "../../../provider/shared/text/naming";
 import { resolvePlanned } from "../arguments/planned-values";
 import { getUnwrappedSecrets, quotesSecret } from "../arguments/unwrapped-secrets";
-import type { Context } from "../children/context";
 import { listUndescribed, type Drift } from "../grants/drift";
 import type { DeployedChild } from "../state/find-deployment";
 import { report } from "../pulumi/warn";
 import type { Before } from "../grants/last-update";
-import type { AccessDeclaration, Facts } from "./facts";
+import { describeUnheld, type Decision } from "./decide";
+import type { AccessDeclaration, Check } from "./declaration";
 import { reportGains } from "./gains";
 import type { RecordContent } from "./stored-access";
 
-/** A change that has passed. */
-export interface Decision extends Facts {
-    readonly attempt: Attempt;
-    readonly isConfirmed: boolean;
-}
-
-interface Review {
+export interface Review {
     readonly before: Before;
     readonly content: RecordContent;
     /**
@@ -37,22 +30,18 @@ interface Review {
     readonly printPart: (after: readonly DeployedChild[], unseen: readonly string[]) => Promise<void>;
 }
 
-/** Returns what a refusal in an update must say in place of "Nothing was changed", if that may be untrue. */
-export async function describeUnheld(
-    { listUnheld }: Pick<AccessDeclaration<object>, "listUnheld">,
-    { change, stored }: Pick<Facts, "change" | "stored">,
-): Promise<string | undefined> {
-    const names = change.isUpdate === true ? await listUnheld?.(stored.children) : undefined;
-    if (!names?.length) return undefined;
-    return `Pulumi may already have changed ${joinNames(names)}. To undo that, deploy the previous program`;
+/** Waits for the rights and the settings, and reviews the whole change. Only the roles' policies wait for this. */
+export async function reviewChange(
+    { context, declaration }: Check,
+    decided: Promise<Decision>,
+): Promise<Review> {
+    const decision = await decided;
+    return context.guard(() => reviewDecision(context, declaration, decision));
 }
 
-/**
- * Waits for the rights and the settings, and reviews the whole change.
- * @param outcome what a refusal in an update says has changed
- */
-export async function reviewChange(
-    context: Omit<Context, "tags">,
+/** @param outcome what a refusal in an update says has changed */
+export async function reviewDecision(
+    context: Check["context"],
     declaration: Pick<AccessDeclaration<object>, "rights" | "listUnheld" | "described" | "findWarning">,
     { before, change, stored, actual, readChange, describe, settings, openings, isConfirmed }: Decision,
     outcome = "Its policies are unchanged",

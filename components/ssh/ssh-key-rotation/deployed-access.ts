@@ -1,7 +1,7 @@
 /** Reads who gets in with the key of SshKeyRotation from its deployed children. */
 import { z } from "zod";
 import { readExactValue, type Condition, type Entry, type Gate } from "../../../provider/shared/access/gate";
-import type { Evidence } from "../../shared/access/facts";
+import type { Evidence } from "../../shared/access/declaration";
 import type { DeployedChild } from "../../shared/state/find-deployment";
 import { parseJsonOutput, readDeployedRoles, readDeployedRollouts } from "../access";
 import {

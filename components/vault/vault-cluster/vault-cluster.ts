@@ -16,7 +16,7 @@ import { recordImages } from "./node/image-record";
 import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
-import type { AccessDeclaration } from "../../shared/access/facts";
+import type { AccessDeclaration } from "../../shared/access/declaration";
 import { withPolicyCheck } from "../../shared/aws/adopted-policies";
 import { withImports, type FindId } from "../../shared/aws/adoption";
 import { isObject } from "../../shared/arguments/type-guards";

@@ -1,6 +1,6 @@
 /** Tells the lock-out check what decides about VaultPki's AppRoles, and when their secret ids expire. */
 import * as pulumi from "@pulumi/pulumi";
-import type { AccessDeclaration } from "../../shared/access/facts";
+import type { AccessDeclaration } from "../../shared/access/declaration";
 import { mergeGates } from "../../../provider/shared/access/attempt";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { CA_BUNDLE } from "../../shared/access/gains";

@@ -3,7 +3,7 @@ import { hasUnknown } from "../../../../provider/engine/inputs";
 import { readCondition, type Entry, type Gate } from "../../../../provider/shared/access/gate";
 import type { Removal } from "../../../../provider/shared/access/removals";
 import { joinNames } from "../../../../provider/shared/text/join-names";
-import type { Evidence } from "../../../shared/access/facts";
+import type { Evidence } from "../../../shared/access/declaration";
 import { isObject } from "../../../shared/arguments/type-guards";
 import { describeGate, SHARED_PROVIDER, type TrustedProvider, type TrustingRole } from "../access";
 import { listDeclaredWays, type Declared } from "../declared";
