@@ -196,6 +196,7 @@ export const RESOURCE_TYPES = {
     "shared:AccessRecord": { uses: "nothing", outputs: [], secrets: ["secretAccess", "history"] },
     "shared:LeftoverCheck": { uses: "nothing", outputs: [], secrets: [] },
     "shared:Refusal": { uses: "nothing", outputs: [], secrets: [] },
+    "shared:StateLookup": { uses: "nothing", outputs: ["holdings"], secrets: [] },
     "aws:CliProfile": {
         uses: "files",
         outputs: ["configFile", "credentialProcess", "digest", "driftedKeys", "found"],

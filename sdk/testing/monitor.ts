@@ -7,7 +7,6 @@ import type {
     ResourceInvokeRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { formatUrn, listAliases } from "../../provider/engine/classes/urns";
-import { OWNER_LOOKUP_ID } from "../../provider/engine/engine-names";
 import { findHoldings } from "../../provider/engine/state/stack-export";
 import { DeploymentError, isError } from "./deployment-error";
 import type { Run } from "./run";
@@ -62,7 +61,7 @@ export function createMonitorMethods(run: Run): object {
         }),
         readResource: serve(async (request: ReadResourceRequest) => {
             const resource = parseRequest(request, request.getProperties());
-            if (request.getId() === OWNER_LOOKUP_ID && resource.type.endsWith("shared:Refusal")) {
+            if (resource.type.endsWith("shared:StateLookup")) {
                 // The engine stores each step of an update at once.
                 const reads = [...run.resources.values()].filter(
                     ({ urn, isRead }) => isRead === true && !deployed.has(urn),
@@ -74,7 +73,9 @@ export function createMonitorMethods(run: Run): object {
                     retainOnDelete: each.isRetained,
                 }));
                 const answer = await toWire({
-                    holdings: findHoldings([...deployed.keys(), ...run.resources.keys()], exported),
+                    holdings: JSON.stringify(
+                        findHoldings([...deployed.keys(), ...run.resources.keys()], exported),
+                    ),
                 });
                 return new messages.ReadResourceResponse().setUrn(resource.urn).setProperties(answer);
             }

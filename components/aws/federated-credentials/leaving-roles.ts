@@ -1,6 +1,6 @@
 /** Keeps an adopted role from being deleted just because it has left the program (docs/adr/0081). */
 import { canRunProviders } from "../../../provider/engine/classes/engine";
-import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { lookUpHoldings } from "../../../provider/engine/classes/state-lookup";
 import { ATTEMPT_TYPE } from "../../../provider/engine/engine-names";
 import { listReleaseCommands } from "../../../provider/engine/held-objects";
 import type { Removal } from "../../../provider/shared/access/removals";

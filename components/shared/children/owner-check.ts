@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { transformLast } from "../../../provider/engine/classes/internals";
-import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { lookUpHoldings } from "../../../provider/engine/classes/state-lookup";
 import { heldByOthersError } from "../../../provider/engine/held-objects";
 import type { Holding } from "../../../provider/engine/state/stack-export";
 import { isDeferred } from "../arguments/type-guards";

@@ -1,6 +1,6 @@
 /** Finds the grants that a run has left as they were, although the program changes them (docs/adr/0083). */
 import * as pulumi from "@pulumi/pulumi";
-import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { lookUpHoldings } from "../../../provider/engine/classes/state-lookup";
 import { getProperty } from "../../../provider/engine/inputs";
 import { ignoreIf, PortcullisError } from "../../../provider/shared/errors";
 import { mapValues } from "../../../provider/shared/group-by";

@@ -1,6 +1,6 @@
 /** Refuses to replace a grant in a way that removes it, or removes it first (docs/adr/0083). */
 import * as pulumi from "@pulumi/pulumi";
-import { lookUpHoldings } from "../../../provider/engine/classes/refusal";
+import { lookUpHoldings } from "../../../provider/engine/classes/state-lookup";
 import { UNKNOWN } from "../../../provider/engine/resource";
 import {
     AUTONAMING_SETTING,

@@ -64,9 +64,9 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         const isPlugin = source === undefined;
         const { aliases = [], ...providerOption } = options;
         const isOutscale = token.startsWith("outscale:");
-        // The `import` and `id` options need the plugin. The exception is Refusal, a resource that only fails the run:
-        // components set its `id`, so that `--target` cannot skip it.
-        const allowsImport = isPlugin || token === "shared:Refusal";
+        // The `import` and `id` options need the plugin. Only components set an `id` without it, to read these two.
+        const isRead = token === "shared:Refusal" || token === "shared:StateLookup";
+        const allowsImport = isPlugin || isRead;
         const unsupportedOptions = {
             ...(isOutscale && TIMEOUT_OPTIONS),
             ...(!allowsImport && IMPORT_OPTIONS),
@@ -81,7 +81,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             .filter(([key]) => limits.includes(key) && canRunProviders())
             .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
         const usesAccount = isOutscale || (declaration.uses === "outscale" && HINTS_INPUT in args);
-        const naming = canRunProviders() && token !== "shared:Refusal" ? getNaming() : undefined;
+        const naming = canRunProviders() && !isRead ? getNaming() : undefined;
         const autonaming = canRunProviders() ? pulumi.runtime.getConfig(AUTONAMING_SETTING) : undefined;
         const props = {
             ...outputPlaceholders,

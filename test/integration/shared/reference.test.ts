@@ -32,8 +32,8 @@ describe("the reference", function () {
         const resources = pages.filter((path) => path.startsWith("docs/reference/resources/"));
         // The index, the exit codes and the limits stand beside the components.
         assert.equal(pages.filter((path) => path.split("/").length === 3).length, COMPONENTS.size + 3);
-        // All but TlsFilesCheck, NodeRelease, TrustRecord, Refusal, LeftoverCheck and AccessRecord, which programs cannot import.
-        assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 6);
+        // All but TlsFilesCheck, NodeRelease, TrustRecord and the four in `shared`, which programs cannot import.
+        assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 7);
     });
 
     it("is not written where the catalogue and the classes differ", () => {

@@ -44,6 +44,7 @@ const SECRETS: Readonly<Record<TypeToken, readonly string[]>> = {
     "shared:AccessRecord": ["history", "secretAccess"],
     "shared:LeftoverCheck": [],
     "shared:Refusal": [],
+    "shared:StateLookup": [],
     "aws:CliProfile": ["digest", "found"],
     "cloudhsm:QuorumPolicy": [],
     "cloudhsm:ApprovedOperation": [],
@@ -91,7 +92,7 @@ function callPlugin(
     return promisify(handle)({ request });
 }
 
-describe.each(Object.keys(SECRETS).filter((token) => token !== "shared:Refusal") as TypeToken[])(
+describe.each(Object.keys(SECRETS).filter((token) => !/:(Refusal|StateLookup)$/.test(token)) as TypeToken[])(
     "%s",
     (token) => {
         /** `chosen` is a property that the user has made secret. */

@@ -40,8 +40,8 @@ const record = {
     policy: { maxAccessKeyExpirationSeconds: 0, requireTrustedEnv: false },
 };
 
-/** A Refusal is never created. */
-type Created = Exclude<TypeToken, "shared:Refusal">;
+/** A Refusal and a StateLookup are never created. */
+type Created = Exclude<TypeToken, "shared:Refusal" | "shared:StateLookup">;
 
 const subjects: Readonly<Record<Created, Subject>> = {
     "shared:AccessRecord": {
@@ -239,111 +239,108 @@ const subjects: Readonly<Record<Created, Subject>> = {
     ...vaultSubjects(() => ({ holders, tls })),
 };
 
-describe.each(Object.keys(RESOURCE_TYPES).filter((token) => token !== "shared:Refusal") as Created[])(
-    "%s",
-    (token) => {
-        const subject = subjects[token];
-        const { type } = REGISTRY[token];
-        const { ignored, replacing } = subject;
-        const check = (inputs: Bag) => type.check(inputs, NOW, {});
-        const state = (): Bag => ({ ...check(subject.inputs()).inputs, ...subject.outputs() });
+describe.each(
+    Object.keys(RESOURCE_TYPES).filter((token) => !/:(Refusal|StateLookup)$/.test(token)) as Created[],
+)("%s", (token) => {
+    const subject = subjects[token];
+    const { type } = REGISTRY[token];
+    const { ignored, replacing } = subject;
+    const check = (inputs: Bag) => type.check(inputs, NOW, {});
+    const state = (): Bag => ({ ...check(subject.inputs()).inputs, ...subject.outputs() });
 
-        test("accepts its inputs, takes its own answer again, and sees no change in it", () => {
-            const first = check(subject.inputs());
-            expect(first.failures).toEqual([]);
-            expect(Object.keys(first.inputs).sort()).toEqual(Object.keys(subject.inputs()).sort());
-            expect(check(first.inputs)).toEqual(first);
-            // The messages may differ: only a new or changed gate prints its table, and `allowLockout` is now left over.
-            expect({
-                ...type.check(first.inputs, NOW, first.inputs),
-                note: first.note,
-                warnings: first.warnings,
-            }).toEqual(first);
-            expect(type.diff(state(), first.inputs, NOW)).toMatchObject({ changed: [], replaces: [] });
-        });
+    test("accepts its inputs, takes its own answer again, and sees no change in it", () => {
+        const first = check(subject.inputs());
+        expect(first.failures).toEqual([]);
+        expect(Object.keys(first.inputs).sort()).toEqual(Object.keys(subject.inputs()).sort());
+        expect(check(first.inputs)).toEqual(first);
+        // The messages may differ: only a new or changed gate prints its table, and `allowLockout` is now left over.
+        expect({
+            ...type.check(first.inputs, NOW, first.inputs),
+            note: first.note,
+            warnings: first.warnings,
+        }).toEqual(first);
+        expect(type.diff(state(), first.inputs, NOW)).toMatchObject({ changed: [], replaces: [] });
+    });
 
-        test("lets every part be unknown, and passes it through", () => {
-            const given = subject.inputs();
-            for (const [property, value] of Object.entries(given)) {
-                for (const [path, planned] of withUnknowns(value)) {
-                    const { inputs, failures } = check({ ...given, [property]: planned });
-                    expect({ path: property + path, failures }).toEqual({
-                        path: property + path,
-                        failures: [],
-                    });
-                    expect(inputs[property]).toEqual(planned);
+    test("lets every part be unknown, and passes it through", () => {
+        const given = subject.inputs();
+        for (const [property, value] of Object.entries(given)) {
+            for (const [path, planned] of withUnknowns(value)) {
+                const { inputs, failures } = check({ ...given, [property]: planned });
+                expect({ path: property + path, failures }).toEqual({
+                    path: property + path,
+                    failures: [],
+                });
+                expect(inputs[property]).toEqual(planned);
+            }
+        }
+    });
+
+    test("lets all of them be unknown", () => {
+        const unknown = Object.fromEntries(Object.keys(subject.inputs()).map((key) => [key, UNKNOWN]));
+        expect(check(unknown)).toMatchObject({ inputs: unknown, failures: [] });
+        expect(Object.keys(check(unknown).inputs).sort()).toEqual(Object.keys(unknown).sort());
+    });
+
+    test("takes every unknown part for a change, and for a replacement where the property replaces", () => {
+        const { inputs } = check(subject.inputs());
+        for (const [property, value] of Object.entries(inputs)) {
+            for (const [path, planned] of withUnknowns(value)) {
+                const found = type.diff(state(), { ...inputs, [property]: planned }, NOW);
+                const changed = ignored.includes(property) ? [] : [property];
+                expect({ path, ...found }).toMatchObject({
+                    path,
+                    changed,
+                    replaces: replacing.includes(property) ? changed : [],
+                });
+            }
+        }
+    });
+
+    test("names what there is no such input of", () => {
+        expect(check({ ...subject.inputs(), typo: 1 }).failures).toEqual([
+            {
+                property: "typo",
+                reason: expect.stringMatching(/^Unknown input\. Remove it, or use one of: [a-zA-Z, ]+\.$/),
+            },
+        ]);
+        expect(check({ ...subject.inputs(), __provider: "text" })).toEqual(check(subject.inputs()));
+    });
+
+    test("names every property of a wrong type, says what to give, and echoes nothing", () => {
+        for (const property of Object.keys(subject.inputs())) {
+            for (const wrong of [Symbol("x"), 4711, { "4711": "4711" }]) {
+                const { failures } = check({ ...subject.inputs(), [property]: wrong });
+                if (
+                    [
+                        "pathLength",
+                        "generation",
+                        "refreshes",
+                        "protectedCount",
+                        "secretRevision",
+                        "revision",
+                    ].includes(property) &&
+                    wrong === 4711
+                )
+                    continue;
+                if (property === "settings" && typeof wrong === "object") continue;
+                expect(failures.length).toBeGreaterThan(0);
+                for (const failure of failures) {
+                    expect(failure.property.startsWith(property)).toBe(true);
+                    expect(failure.reason).toMatch(/Give |Set |Write |Use |Remove it/);
+                    if (!failure.reason.includes("unknown properties"))
+                        expect(failure.reason).not.toContain("4711");
                 }
             }
-        });
+        }
+    });
 
-        test("lets all of them be unknown", () => {
-            const unknown = Object.fromEntries(Object.keys(subject.inputs()).map((key) => [key, UNKNOWN]));
-            expect(check(unknown)).toMatchObject({ inputs: unknown, failures: [] });
-            expect(Object.keys(check(unknown).inputs).sort()).toEqual(Object.keys(unknown).sort());
-        });
-
-        test("takes every unknown part for a change, and for a replacement where the property replaces", () => {
-            const { inputs } = check(subject.inputs());
-            for (const [property, value] of Object.entries(inputs)) {
-                for (const [path, planned] of withUnknowns(value)) {
-                    const found = type.diff(state(), { ...inputs, [property]: planned }, NOW);
-                    const changed = ignored.includes(property) ? [] : [property];
-                    expect({ path, ...found }).toMatchObject({
-                        path,
-                        changed,
-                        replaces: replacing.includes(property) ? changed : [],
-                    });
-                }
+    test("throws for nothing: neither for no inputs nor for nonsense in every place", () => {
+        for (const given of [{}, subject.inputs()]) {
+            for (const nonsense of ["", "nonsense", 0, true, [], [[]], [{}], {}]) {
+                const wrong = Object.fromEntries(Object.keys(given).map((key) => [key, nonsense]));
+                expect(Array.isArray(check(wrong).failures)).toBe(true);
             }
-        });
-
-        test("names what there is no such input of", () => {
-            expect(check({ ...subject.inputs(), typo: 1 }).failures).toEqual([
-                {
-                    property: "typo",
-                    reason: expect.stringMatching(
-                        /^Unknown input\. Remove it, or use one of: [a-zA-Z, ]+\.$/,
-                    ),
-                },
-            ]);
-            expect(check({ ...subject.inputs(), __provider: "text" })).toEqual(check(subject.inputs()));
-        });
-
-        test("names every property of a wrong type, says what to give, and echoes nothing", () => {
-            for (const property of Object.keys(subject.inputs())) {
-                for (const wrong of [Symbol("x"), 4711, { "4711": "4711" }]) {
-                    const { failures } = check({ ...subject.inputs(), [property]: wrong });
-                    if (
-                        [
-                            "pathLength",
-                            "generation",
-                            "refreshes",
-                            "protectedCount",
-                            "secretRevision",
-                            "revision",
-                        ].includes(property) &&
-                        wrong === 4711
-                    )
-                        continue;
-                    if (property === "settings" && typeof wrong === "object") continue;
-                    expect(failures.length).toBeGreaterThan(0);
-                    for (const failure of failures) {
-                        expect(failure.property.startsWith(property)).toBe(true);
-                        expect(failure.reason).toMatch(/Give |Set |Write |Use |Remove it/);
-                        if (!failure.reason.includes("unknown properties"))
-                            expect(failure.reason).not.toContain("4711");
-                    }
-                }
-            }
-        });
-
-        test("throws for nothing: neither for no inputs nor for nonsense in every place", () => {
-            for (const given of [{}, subject.inputs()]) {
-                for (const nonsense of ["", "nonsense", 0, true, [], [[]], [{}], {}]) {
-                    const wrong = Object.fromEntries(Object.keys(given).map((key) => [key, nonsense]));
-                    expect(Array.isArray(check(wrong).failures)).toBe(true);
-                }
-            }
-        });
-    },
-);
+        }
+    });
+});

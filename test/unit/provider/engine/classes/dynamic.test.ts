@@ -50,6 +50,8 @@ const FROZEN: Readonly<Record<string, string>> = {
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:LeftoverCheck");',
     "shared:Refusal":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:Refusal");',
+    "shared:StateLookup":
+        'exports.handler = () => require("pulumi-portcullis/runtime").provider("shared:StateLookup");',
     "aws:CliProfile":
         'exports.handler = () => require("pulumi-portcullis/runtime").provider("aws:CliProfile");',
     "cloudhsm:QuorumPolicy":
@@ -80,6 +82,7 @@ const ENGINE_TYPES: Readonly<Record<string, string>> = {
     "shared:AccessRecord": "pulumi-nodejs:dynamic/shared:AccessRecord",
     "shared:LeftoverCheck": "pulumi-nodejs:dynamic/shared:LeftoverCheck",
     "shared:Refusal": "pulumi-nodejs:dynamic/shared:Refusal",
+    "shared:StateLookup": "pulumi-nodejs:dynamic/shared:StateLookup",
     "aws:CliProfile": "pulumi-nodejs:dynamic/aws:CliProfile",
     "cloudhsm:QuorumPolicy": "pulumi-nodejs:dynamic/cloudhsm:QuorumPolicy",
     "cloudhsm:ApprovedOperation": "pulumi-nodejs:dynamic/cloudhsm:ApprovedOperation",
