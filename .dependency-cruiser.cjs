@@ -23,6 +23,8 @@ const BELOW = {
 };
 /** The reader of users' files, which emulators use too. It knows nothing of any service. */
 const READER = "^provider/shared/input/";
+/** Generated data for the classes of resources. It imports nothing. */
+const RESOURCE_LIMITS = "^generated/resource-limits\\.ts$";
 const SUPPORT = ["test", "tools", "bench", "examples"];
 /** The half of the provider that programs run, which alone knows Pulumi. */
 const CLASSES = "^provider/[^/]+/classes/";
@@ -58,7 +60,7 @@ const below = Object.entries(BELOW).map(([layer, allowed]) => ({
     from: { path: `^${layer}/` },
     to: {
         path: `^(${[...Object.keys(BELOW), ...SUPPORT].join("|")})/`,
-        pathNot: [`^(${[layer, ...allowed].join("|")})/`, READER],
+        pathNot: [`^(${[layer, ...allowed].join("|")})/`, READER, RESOURCE_LIMITS],
     },
 }));
 

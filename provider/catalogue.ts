@@ -26,8 +26,6 @@ export interface TypeDeclaration extends Entry {
     readonly secrets: readonly string[];
     /** The inputs that the provider prints in previews, and so must hide if they are secret. Default: none. */
     readonly printed?: readonly string[];
-    /** The inputs that would allow more if they were omitted, and so refuse an output without a value. Default: none. */
-    readonly limits?: readonly string[];
     /** The input that marks a cloud object as owned by this stack. It defaults to `<project>/<stack> <name>`. */
     readonly labelInput?: string;
     /** Whether AccountMfa hides its diffs. If all of a detailed diff is hidden, Pulumi prints the old inputs instead. */
@@ -74,7 +72,7 @@ export const COMPONENT_TYPES = {
 
 /** What the resources that call OUTSCALE's API have in common, and those of them that can lock a caller out. */
 const OUTSCALE = { uses: "outscale", secrets: ["clientCertificates"] } as const;
-const OUTSCALE_ACCESS = { ...OUTSCALE, needsProtect: true, limits: ["protect", "plan"] } as const;
+const OUTSCALE_ACCESS = { ...OUTSCALE, needsProtect: true } as const;
 
 /**
  * The resource types by token. Never rename or remove a token or a property: users' state stores them.
@@ -96,7 +94,6 @@ export const RESOURCE_TYPES = {
         outputs: ["ruleId", "caIds", "cns", "ipRanges"],
         labelInput: "description",
         stable: ["ruleId", "caIds", "cns", "ipRanges"],
-        limits: [...OUTSCALE_ACCESS.limits, "caIds", "cns", "holders", "ipRanges"],
     },
     "outscale:ApiAccessRuleRecord": { ...OUTSCALE, outputs: ["found"], omitsDetailedDiff: true },
     "outscale:RetiredApiAccessRule": { ...OUTSCALE_ACCESS, outputs: ["restores"], omitsDetailedDiff: true },
@@ -117,14 +114,12 @@ export const RESOURCE_TYPES = {
         outputs: ["accessKeyId", "secretKey", "expirationDate", "since", "previous"],
         secrets: ["secretKey", ...OUTSCALE.secrets],
         labelInput: "tag",
-        limits: ["userName", "expirationDate", "lifetime", "state"],
     },
     "outscale:KeyAudit": { ...OUTSCALE, outputs: ["found", "blocking", "blockingRules", "dates", "ownEnd"] },
     "outscale:ApiAccessPolicy": {
         ...OUTSCALE,
         outputs: ["found", "maxAccessKeyExpiration", "requireTrustedEnv"],
         secrets: ["probe", ...OUTSCALE.secrets],
-        limits: ["maxAccessKeyExpiration", "requireTrustedEnv", "secureMode"],
     },
     "outscale:SdkProfile": {
         uses: "files",
@@ -136,7 +131,6 @@ export const RESOURCE_TYPES = {
         uses: "outscale",
         outputs: ["certificatePem", "privateKeyPem", "notBefore", "notAfter", "fingerprintSha1"],
         secrets: ["privateKeyPem"],
-        limits: ["validity", "pathLength", "privateKeyFile"],
     },
     "pki:ClientCertificate": {
         uses: "nothing",
@@ -151,13 +145,11 @@ export const RESOURCE_TYPES = {
         ],
         secrets: ["privateKeyPem", "authorityPrivateKeyPem", "credentials"],
         printed: ["commonName"],
-        limits: ["validity", "csrPem"],
     },
     "pki:CertificateRequest": {
         uses: "nothing",
         outputs: ["requestPem", "privateKeyPem", "previous"],
         secrets: ["privateKeyPem", "previous"],
-        limits: ["permittedDnsDomains", "privateKeyFile"],
     },
     "pki:SignedCertificates": {
         uses: "nothing",
@@ -189,7 +181,6 @@ export const RESOURCE_TYPES = {
         secrets: ["encryptedShares", "shareChange", "formerShares", "unfinished", "development"],
         printed: ["administrators", "node", "protect", "pgpKeys"],
         labelInput: "owner",
-        limits: ["administrators", "pgpKeys", "recoveryThreshold", "protect"],
     },
     "vault:TlsFilesCheck": { uses: "nothing", outputs: [], secrets: [] },
     "vault:NodeRelease": { uses: "vaultOnDemand", outputs: ["clusterId"], secrets: [] },
@@ -209,7 +200,6 @@ export const RESOURCE_TYPES = {
         outputs: ["pending", "isSettled", "hsmSerials"],
         secrets: [],
         printed: ["approvers", "protect"],
-        limits: ["protect"],
     },
     "cloudhsm:ApprovedOperation": {
         uses: "cloudhsm",

@@ -11,9 +11,9 @@ export interface ReadinessArgs {
      * address. With false, the controller is not asked. Default: its refusal fails the update, and what may be deployed
      * later, such as the controller itself, gets a warning, unless the Gateway replaces another.
      */
-    waitForReady?: boolean;
+    waitForReady?: boolean; // @neutral
     /** How long the deployment waits for each object, from "1s" to "1d". Default: "10m". */
-    readyTimeout?: string;
+    readyTimeout?: string; // @neutral
 }
 
 export const WAIT_FOR = "pulumi.com/waitFor";

@@ -8,5 +8,5 @@ export interface VaultAlarmsArgs {
      *
      * @remedy Nobody would be notified. Set it to the ARN of an SNS topic.
      */
-    topicArn: pulumi.Input<string>;
+    topicArn: pulumi.Input<string>; // @neutral
 }

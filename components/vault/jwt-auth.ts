@@ -6,22 +6,22 @@ import { authMountField, vaultRoleField } from "./connection-validation";
 /** A role of Vault's JWT auth method. Give one of VaultAccess's `workloads.<label>.roles`, as it is. */
 export interface JwtAuthArgs {
     /** The auth method's path. Default: "jwt". */
-    mount?: pulumi.Input<string>;
+    mount?: pulumi.Input<string>; // @omissible
     /** @remedy Give the role in Vault's JWT auth method, such as one of VaultAccess's workloads. */
     role: pulumi.Input<string>;
     /** The audience that the role requires of a token. Default: "vault". */
-    audience?: pulumi.Input<string>;
+    audience?: pulumi.Input<string>; // @omissible
     /** The Kubernetes namespace that the role is bound to. A preview fails if the workload is in another. */
-    namespace?: string;
+    namespace?: string; // @omissible
     /**
      * The service account that the role is bound to. In CertIssuers, it defaults to "vault-issuer". VaultBackup's
      * preview fails if the job runs as another.
      */
-    serviceAccount?: string;
+    serviceAccount?: string; // @omissible
     /** The Vault namespace that has the role, unless the component sets one. Default: the root namespace. */
-    vaultNamespace?: pulumi.Input<string | undefined>;
+    vaultNamespace?: pulumi.Input<string | undefined>; // @omissible
     /** The URL from which Vault fetches the keys that verify tokens, if it does. Only a drill uses it, for its network. */
-    discoveryUrl?: pulumi.Input<string | undefined>;
+    discoveryUrl?: pulumi.Input<string | undefined>; // @omissible @sample "https://other.example.org"
 }
 
 /** The service account whose tokens cert-manager signs in with. */

@@ -6,7 +6,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../generated/component-arguments";
 import type { ArgumentSpec } from "../../components/shared/arguments/description";
-import { findOmitter } from "../../components/shared/arguments/no-value";
 import { isObject } from "../../components/shared/arguments/type-guards";
 import { throwIfFailures } from "../../provider/shared/invalid-args";
 import { isPlainObject } from "../../provider/shared/text/mask-arguments";
@@ -39,8 +38,6 @@ interface Context {
 /** A location in the arguments, with the types expected there. */
 interface Position {
     readonly path: string;
-    /** The component and the path, with `*` for an item or an entry. */
-    readonly key: string;
     /** The type in the package schema. Undefined for an unknown name, which the component rejects. */
     readonly schemaType: TypeSpec | undefined;
     /** The component's own validation rules for the value. They may be partial, or differ from `schemaType`. */
@@ -72,7 +69,6 @@ export async function resolveArgs(
     };
     const args = await resolveEntries(inputs, context, (property) => ({
         path: property,
-        key: `${componentName}.${property}`,
         schemaType: getOwnEntry(schema.resources[type]?.inputProperties, property),
         argumentSpec: getOwnEntry(ARGUMENTS[componentName], property),
         isSecret: false,
@@ -102,11 +98,11 @@ export async function isSigned(stage: unknown): Promise<boolean> {
 }
 
 async function resolveValue(value: unknown, position: Position, context: Context): Promise<unknown> {
-    const { path, key, schemaType, argumentSpec, isSecret, isInOutput } = position;
+    const { path, schemaType, argumentSpec, isSecret, isInOutput } = position;
     if (value === undefined || value === null) return value;
     const awaited = await awaitOutput(value);
     const hasNoValue = awaited !== undefined && (awaited.value ?? undefined) === undefined;
-    if (hasNoValue && isLeftOut(key, argumentSpec, schemaType)) {
+    if (hasNoValue && isLeftOut(argumentSpec, schemaType)) {
         for (const resource of awaited.resources) context.dependsOn.add(resource);
         return undefined;
     }
@@ -132,9 +128,8 @@ async function resolveValue(value: unknown, position: Position, context: Context
 }
 
 /** Whether the plugin omits a property whose output has no value. Otherwise the component decides, or it is refused. */
-function isLeftOut(key: string, spec: ArgumentSpec | undefined, schemaType: TypeSpec | undefined): boolean {
-    const omitter = spec === undefined || key.endsWith("*") ? "nobody" : findOmitter(key, spec);
-    return omitter === "plugin" || (omitter === "component" && schemaType?.plain === true);
+function isLeftOut(spec: ArgumentSpec | undefined, schemaType: TypeSpec | undefined): boolean {
+    return spec?.omissible === true && (spec.plain === true || schemaType?.plain === true);
 }
 
 function containsEmptyList(value: unknown): boolean {
@@ -155,7 +150,6 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
     const getEntryPosition = (subscript: string): Position => ({
         ...position,
         path: `${path}[${subscript}]`,
-        key: `${position.key}.*`,
         schemaType: entrySchemaType,
         argumentSpec: entryArgumentSpec,
     });
@@ -178,7 +172,6 @@ async function resolveChildren(value: unknown, position: Position, context: Cont
         return resolveEntries(value, context, (name) => ({
             ...position,
             path: `${path}.${name}`,
-            key: `${position.key}.${name}`,
             schemaType: getOwnEntry(properties, name),
             argumentSpec: getOwnEntry(argumentSpec?.of, name),
         }));

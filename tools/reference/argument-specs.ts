@@ -4,15 +4,18 @@
  * and `each` the entries of a list or map ("table").
  */
 import { findArgumentNames } from "./argument-names";
+import { checkTags, inheritTags, isOmissible } from "./argument-tags";
 import type { ComponentInfo } from "./components";
-import type { Argument, Shape } from "./shape";
+import type { Argument, Shape, Tags } from "./shape";
 
 /** Returns the text of generated/component-arguments.ts, which components/shared/arguments/validate-args.ts imports. */
 export function renderArgumentSpecs(
-    components: readonly ComponentInfo[],
+    components: readonly Pick<ComponentInfo, "name" | "arguments">[],
     names: ReadonlySet<string>,
 ): string {
-    const specs = Object.fromEntries(components.map(({ name, arguments: args }) => [name, buildSpecs(args)]));
+    const specs = Object.fromEntries(
+        components.map(({ name, arguments: args }) => [name, buildSpecs(args, {})]),
+    );
     const code = JSON.stringify(specs).replaceAll(/(?<="remedy":)"(?:[^"\\]|\\.)*"/g, (literal) =>
         renderRemedy(String(JSON.parse(literal)), names),
     );
@@ -41,13 +44,22 @@ function renderRemedy(remedy: string, names: ReadonlySet<string>): string {
 }
 
 /** Builds the specs of an object's properties. A required property without a `@remedy` inherits `parentRemedy`. */
-function buildSpecs(args: Readonly<Record<string, Argument>>, parentRemedy?: string): object {
+function buildSpecs(
+    args: Readonly<Record<string, Argument>>,
+    parentTags: Tags,
+    parentRemedy?: string,
+): object {
     return Object.fromEntries(
-        Object.entries(args).map(([name, argument]) => [name, buildSpec(name, argument, parentRemedy)]),
+        Object.entries(args).map(([name, argument]) => [
+            name,
+            buildSpec(name, argument, parentTags, parentRemedy),
+        ]),
     );
 }
 
-function buildSpec(name: string, argument: Argument, parentRemedy?: string): object {
+function buildSpec(name: string, argument: Argument, parentTags: Tags, parentRemedy?: string): object {
+    checkTags(name, argument);
+    const tags = inheritTags(argument.tags, parentTags);
     const { shape, isRequired, isPlain } = argument;
     const remedy = argument.remedy ?? (isRequired ? parentRemedy : undefined);
     if (isRequired && remedy === undefined)
@@ -55,30 +67,31 @@ function buildSpec(name: string, argument: Argument, parentRemedy?: string): obj
     return {
         ...(isRequired && { required: true }),
         ...(isPlain && { plain: true }),
+        ...(isOmissible(argument, tags) && { omissible: true }),
         ...(remedy !== undefined && { remedy }),
-        ...buildValueSpec(shape, argument.remedy),
+        ...buildValueSpec(shape, tags, argument.remedy),
     };
 }
 
-function buildValueSpec(shape: Shape, remedy?: string): object {
+function buildValueSpec(shape: Shape, tags: Tags, remedy?: string): object {
     switch (shape.kind) {
         case "object":
             return {
                 kind: "object",
-                of: buildSpecs(shape.properties, remedy),
+                of: buildSpecs(shape.properties, tags, remedy),
                 ...(shape.either.length > 0 && { either: shape.either }),
             };
         case "list":
             return {
                 kind: "list",
-                each: { ...buildValueSpec(shape.of, remedy), ...(shape.allPlain && { plain: true }) },
+                each: { ...buildValueSpec(shape.of, tags, remedy), ...(shape.allPlain && { plain: true }) },
             };
         case "table": {
             // Forbid outputs only for entries that are objects or text. Components forward the others.
             const isPlain = shape.allPlain && ["object", "text"].includes(shape.of.kind);
             return {
                 kind: "table",
-                each: { ...buildValueSpec(shape.of, remedy), ...(isPlain && { plain: true }) },
+                each: { ...buildValueSpec(shape.of, tags, remedy), ...(isPlain && { plain: true }) },
             };
         }
         case "text":

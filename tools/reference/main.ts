@@ -6,13 +6,16 @@ import { readCommands, renderCommandPage, renderExitCodesPage } from "./command-
 import { renderLimitsPage } from "./limits-page";
 import { readComponents } from "./components";
 import type { Schema } from "../../sdk/plugin/schema";
+import { renderArgumentLists, renderResourceLimits } from "./argument-lists";
 import { listPropertyNames } from "./argument-names";
 import { renderArgumentSpecs } from "./argument-specs";
 import { NOTES_MARKER, toPageFileName, renderIndexPage, renderComponentPage } from "./pages";
 import { renderResourcePage } from "./resource-pages";
 import { isImportable, readResources } from "./resources";
-import { renderPackageSchema } from "./schema";
-import { loadSources } from "./sources";
+import { checkSchemas } from "./load-schemas";
+import { PACKAGE, readProviderInputs, renderPackageSchema } from "./schema";
+import { SchemaTypeConverter } from "./schema-types";
+import { loadSources, type Sources } from "./sources";
 
 const ROOT = resolve(__dirname, "..", "..");
 const PAGES_FOLDER = "docs/reference";
@@ -23,8 +26,8 @@ const TOPICS_FOLDER = `${PAGES_FOLDER}/topics`;
 const SCHEMA_FILE = "generated/schema.json";
 
 /** Returns the content of every generated file, by its path in the repository. */
-export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string> {
-    const sources = loadSources(root);
+export function generateReferenceFiles(sources: Sources = loadSources(ROOT)): ReadonlyMap<string, string> {
+    const { root } = sources;
     const components = readComponents(sources);
     const resources = readResources(sources);
     const importableResources = resources.filter(isImportable);
@@ -38,6 +41,10 @@ export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string>
     const schema = renderPackageSchema(sources, components, resources);
     // The cast is safe: the line above has rendered a schema.
     const names = listPropertyNames(JSON.parse(schema) as Schema);
+    const converter = new SchemaTypeConverter(sources, PACKAGE);
+    const inputs = new Map(
+        resources.map((each) => [each.token, readProviderInputs(each, sources, converter)]),
+    );
     const resourcePages = importableResources.map((each) => ({ ...each, file: toPageFileName(each.name) }));
     const pages = [
         ...components.map((each) => ({ ...each, file: toPageFileName(each.name) })),
@@ -45,6 +52,8 @@ export function generateReferenceFiles(root = ROOT): ReadonlyMap<string, string>
     ];
     const files = [
         ["generated/component-arguments.ts", renderArgumentSpecs(components, names)],
+        ["generated/resource-limits.ts", renderResourceLimits(inputs)],
+        ["generated/argument-lists.json", renderArgumentLists(root, components, resources)],
         [SCHEMA_FILE, schema],
         [`${PAGES_FOLDER}/README.md`, renderIndexPage(components, importableResources, commands, topics)],
         [`${PAGES_FOLDER}/exit-codes.md`, renderExitCodesPage(commands)],
@@ -81,12 +90,15 @@ function readNotes(file: string): string {
 }
 
 function main(): void {
-    const files = generateReferenceFiles();
+    const sources = loadSources(ROOT);
+    const files = generateReferenceFiles(sources);
     for (const [path, text] of files) {
         const file = join(ROOT, path);
         mkdirSync(dirname(file), { recursive: true });
         writeFileSync(file, text);
     }
+    // The schemas import generated files, so they are loaded last.
+    checkSchemas(readComponents(sources));
     const otherPaths = [...files.keys()].filter((path) => !path.startsWith(PAGES_FOLDER));
     console.log(`${files.size} files written: ${[PAGES_FOLDER, ...otherPaths].join(", ")}.`);
 }

@@ -31,9 +31,11 @@ export function readOutput(member: ts.PropertyDeclaration, { program, reader }: 
     return {
         shape: reader.readShape(type),
         isRequired: !possibleTypes.some(({ flags }) => (flags & ts.TypeFlags.Undefined) !== 0),
-        // The next two fields only apply to arguments.
+        // The next four fields only apply to arguments.
         isPlain: false,
         remedy: undefined,
+        tags: {},
+        file: "",
         comment: symbol === undefined ? "" : reader.readComment(symbol),
         types: [type],
         // For a secret output, the Java and C# generators set an option that components lack (pulumi/pulumi#11545).

@@ -68,9 +68,7 @@ export class SchemaTypeConverter {
             Object.entries(args).map(([name, argument]) => {
                 const symbols = variants.flatMap((variant) => variant.getProperty(name) ?? []);
                 const propertyTypes = symbols.map((symbol) => this.#checker.getTypeOfSymbol(symbol));
-                const tags = symbols.flatMap((symbol) => symbol.getJsDocTags());
-                const isSecret = tags.some((tag) => tag.name === "secret");
-                return [name, { ...argument, types: propertyTypes, isSecret }];
+                return [name, { ...argument, types: propertyTypes, isSecret: "secret" in argument.tags }];
             }),
         );
     }

@@ -9,7 +9,7 @@ import { COMPONENT_MODULE, SchemaTypeConverter, type PropertySpec } from "./sche
 import type { Sources } from "./sources";
 
 /** The Pulumi package name, which is the first part of every type token. */
-const PACKAGE = "portcullis";
+export const PACKAGE = "portcullis";
 
 /** Returns the schema as JSON. The plugin adds the version at runtime, so that a release does not change the schema. */
 export function renderPackageSchema(
@@ -114,7 +114,7 @@ function buildResourceSpec(
  * keeps its own type and comment.
  * @throws Error if the inputs do not match the provider's validation schema.
  */
-function readProviderInputs(
+export function readProviderInputs(
     { name, token, arguments: args, declaration }: ResourceInfo,
     sources: Sources,
     converter: SchemaTypeConverter,

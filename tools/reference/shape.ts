@@ -29,7 +29,14 @@ export interface Argument {
     readonly comment: string;
     /** The text of the `@remedy` tag: the advice to show if the argument is missing or has the wrong type. */
     readonly remedy: string | undefined;
+    /** The tags in its comments, and in that of its interface. */
+    readonly tags: Tags;
+    /** The file that declares it. Empty if it has no declaration. */
+    readonly file: string;
 }
+
+/** The text of each tag, by the tag's name. */
+export type Tags = Readonly<Record<string, string>>;
 
 const MAX_DEPTH = 8;
 
@@ -101,15 +108,20 @@ export class ShapeReader {
                 const symbols = propertiesByVariant.flatMap((properties) => properties.get(name) ?? []);
                 const declaredTypes = symbols.map((symbol) => this.#checker.getTypeOfSymbol(symbol));
                 const valueTypes = declaredTypes.flatMap((type) => this.#unwrap(type));
-                const findTag = (tag: string): string | undefined =>
-                    symbols.map((symbol) => readTag(symbol, tag)).find((text) => text !== undefined);
+                const interfaces = members
+                    .filter((_, index) => propertiesByVariant[index]?.has(name))
+                    .flatMap((member) => member.getSymbol() ?? [])
+                    .filter(({ flags }) => (flags & ts.SymbolFlags.Interface) !== 0);
+                const tags = readTags([...symbols, ...interfaces]);
                 const comments = symbols.map((symbol) => this.readComment(symbol));
                 const argument: Argument = {
                     shape: this.#buildShape([...new Set(valueTypes)], depth + 1),
                     isRequired: symbols.length === members.length && !symbols.some(isOptional),
-                    isPlain: !declaredTypes.some(acceptsOutput) && findTag("eventual") === undefined,
+                    isPlain: !declaredTypes.some(acceptsOutput) && !("eventual" in tags),
                     comment: comments.find((text) => text !== "") ?? "",
-                    remedy: findTag("remedy"),
+                    remedy: tags.remedy,
+                    tags,
+                    file: symbols[0]?.declarations?.[0]?.getSourceFile().fileName ?? "",
                 };
                 return [name, argument];
             }),
@@ -205,7 +217,22 @@ function acceptsOutput(type: ts.Type): boolean {
     );
 }
 
-function readTag(symbol: ts.Symbol, name: string): string | undefined {
-    const tag = symbol.getJsDocTags().find((candidate) => candidate.name === name);
-    return tag && ts.displayPartsToString(tag.text).replaceAll(/\s+/g, " ").trim();
+/**
+ * Reads the tags in doc comments, and in a comment after the declaration on its last line, which users never see. If several
+ * symbols have a tag, the first one's text counts.
+ */
+function readTags(symbols: readonly ts.Symbol[]): Tags {
+    const tags = symbols.flatMap((symbol) => [
+        ...symbol.getJsDocTags().map(({ name, text }) => [name, ts.displayPartsToString(text)]),
+        ...(symbol.declarations ?? []).flatMap(readTrailingTags),
+    ]);
+    return Object.fromEntries(
+        tags.toReversed().map(([name = "", text = ""]) => [name, text.replaceAll(/\s+/g, " ").trim()]),
+    );
+}
+
+function readTrailingTags(declaration: ts.Declaration): readonly (readonly string[])[] {
+    const { text } = declaration.getSourceFile();
+    const comment = /^.*? \/\/ (@.*)/.exec(text.slice(declaration.end))?.[1] ?? "";
+    return [...comment.matchAll(/@(\w+)(.*?)(?= @\w|$)/g)].map((match) => match.slice(1));
 }

@@ -15,19 +15,19 @@ export interface TrustBundleArgs extends LockoutArgs {
      * The name of the Bundle, and of its ConfigMap in each namespace. Choose one that no other ConfigMap has:
      * trust-manager would take that over, so the preview refuses it. Default: the component's name.
      */
-    configMapName?: string;
+    configMapName?: string; // @neutral
     /** The ConfigMap's key for the PEM file. Default: "ca.crt". */
-    key?: string;
+    key?: string; // @neutral
     /**
      * The ConfigMap's key for a PKCS#12 trust store for Java, such as "truststore.p12". The store has the same
      * certificates, and no password. Default: no store.
      */
-    pkcs12Key?: string;
+    pkcs12Key?: string; // @neutral
     /**
      * Whether to add the public CAs that come with trust-manager's Helm chart. Set it if the file replaces the trust
      * store of an application that also calls public servers. Default: false.
      */
-    includePublicRoots?: boolean;
+    includePublicRoots?: boolean; // @omissible
     /** Only these namespaces get the ConfigMap. They need not exist yet. Default: all namespaces. */
     namespaces?: pulumi.Input<pulumi.Input<string>[]>;
     /**
@@ -36,5 +36,5 @@ export interface TrustBundleArgs extends LockoutArgs {
      */
     namespaceLabels?: Record<string, pulumi.Input<string>>;
     /** Whether `destroy` and removing the component are refused. Either would delete the pods' roots. Default: true. */
-    deletionProtection?: boolean;
+    deletionProtection?: boolean; // @neutral
 }

@@ -6,21 +6,21 @@ import type { KeyAlgorithm } from "../../../provider/pki/x509/keys";
 /** The subject fields that all certificates share. */
 interface SubjectArgs {
     /** Organization of the subjects: 1 to 64 characters. Default: none. */
-    organization?: string;
+    organization?: string; // @neutral
     /** Country of the subjects: two capital letters (ISO 3166). Default: none. */
-    country?: string;
+    country?: string; // @neutral
 }
 
 export interface IntermediateArgs {
     /** Common name of the subject: 1 to 64 characters. Default: "<project> <stack> <name> intermediate". */
-    commonName?: string;
+    commonName?: string; // @neutral
     /**
      * The encrypted file in which the component stores the intermediate's new key. You need the file to sign Vault's
      * certificates. The key is never in state. Set either this or `request`; in development mode, set neither.
      */
-    privateKeyFile?: KeyFileArgs;
+    privateKeyFile?: KeyFileArgs; // @noGain
     /** A CSR, PEM, for an existing key that stays on a smart card or in an HSM. */
-    request?: string;
+    request?: string; // @noGain
     /**
      * The DNS domains that the intermediate may issue for, for example ["example.org"], as a critical name constraint.
      * Default: no constraint. Not applied in development mode, since `@pulumi/tls` does not support name constraints.
@@ -31,14 +31,14 @@ export interface IntermediateArgs {
      * `server.ipAddresses`. Default: only loopback, 127.0.0.1/32 and ::1/128. Requires `permittedDnsDomains`. Not
      * allowed in development mode, or with `request`, which has its own constraints.
      */
-    permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
+    permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>; // @sample "10.1.0.0/16"
     /** The key's algorithm. Default: "EC-P384". Not allowed with `request`, or in development mode. */
-    keyAlgorithm?: KeyAlgorithm;
+    keyAlgorithm?: KeyAlgorithm; // @neutral
     /**
      * The key's version number. To create a new key, increase it, and move the key file away or change its path.
      * Default: 1. Not allowed with `request`, or in development mode.
      */
-    generation?: number;
+    generation?: number; // @noGain
 }
 
 export interface ServerArgs {
@@ -47,18 +47,18 @@ export interface ServerArgs {
      *
      * @remedy Give the DNS names of Vault, for example ["vault.priv.example.org"].
      */
-    dnsNames: pulumi.Input<pulumi.Input<string>[]>;
+    dnsNames: pulumi.Input<pulumi.Input<string>[]>; // @noGain
     /** The server's IP addresses. Default: none. */
-    ipAddresses?: pulumi.Input<pulumi.Input<string>[]>;
+    ipAddresses?: pulumi.Input<pulumi.Input<string>[]>; // @neutral
     /** Common name of the subject: 1 to 64 characters. Default: the first DNS name. */
-    commonName?: string;
+    commonName?: string; // @neutral
     /** The key's algorithm. Default: "EC-P256". Not allowed in development mode. */
-    keyAlgorithm?: KeyAlgorithm;
+    keyAlgorithm?: KeyAlgorithm; // @neutral
     /**
      * The key's version number. Increase it to create a new key. The current certificate and key stay in use until the
      * new CSR is signed. Default: 1. Not allowed in development mode.
      */
-    generation?: number;
+    generation?: number; // @noGain
 }
 
 /**
@@ -71,19 +71,19 @@ export interface SignedArgs {
      *
      * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
      */
-    root?: string;
+    root?: string; // @omissible
     /**
      * The intermediate's certificate, with those of any CAs between it and the root.
      *
      * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
      */
-    intermediate?: string;
+    intermediate?: string; // @neutral A signed certificate is valid whether or not the stack has it.
     /**
      * Vault's own certificate, issued by the intermediate.
      *
      * @remedy Give a plain string: PEM text, or readFileSync(path, "base64") for a DER or PKCS#7 file.
      */
-    server?: string;
+    server?: string; // @neutral
 }
 
 export interface RevocationArgs {
@@ -93,7 +93,7 @@ export interface RevocationArgs {
      *
      * @remedy Give the address from which clients fetch CRLs, for example "http://pki.example.org".
      */
-    url: string;
+    url: string; // @noGain @sample "http://pki.example.org"
     /**
      * The CRLs from `portcullis sign crl`, under labels of your own: PEM text, or the base64 of a DER file. Give one for
      * the root, one for the intermediate, and one for each former CA that is still in use. Default: none.
@@ -104,9 +104,9 @@ export interface RevocationArgs {
      * "http://<bucketName>.s3.<region>.amazonaws.com". Default: none; serve the output `revocationLists` yourself.
      * `destroy` leaves the bucket and its CRLs, because certificates still name them.
      */
-    bucketName?: string;
+    bucketName?: string; // @neutral
     /** The bucket's region, for a stack that takes it over from another region. Default: the AWS provider's. */
-    region?: string;
+    region?: string; // @neutral
     /**
      * Serves the bucket only through these VPC endpoints, for an account that blocks public buckets. Requires
      * `bucketName`. Default: no limit.
@@ -116,7 +116,7 @@ export interface RevocationArgs {
      * Whether to import the existing bucket, after a lost state or a `destroy`. It is refused if its policy has a
      * statement or a condition that the program does not declare. Default: false.
      */
-    adopt?: boolean;
+    adopt?: boolean; // @neutral
 }
 
 export interface OfflineAuthorityArgs extends SubjectArgs {
@@ -125,7 +125,7 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
      * the root's, and they are stored in state, encrypted. Never use development mode in production. It rejects
      * arguments that only apply to "offline". Default: "offline".
      */
-    mode?: "offline" | "development";
+    mode?: "offline" | "development"; // @omissible
     /**
      * The intermediate CA.
      *
@@ -142,30 +142,30 @@ export interface OfflineAuthorityArgs extends SubjectArgs {
     /**
      * The certificates that the operator has signed so far. Not allowed in development mode.
      */
-    signed?: SignedArgs;
+    signed?: SignedArgs; // @omissible
     /**
      * Whether to refuse a deployment in which `signed` lacks a certificate that the last deployment had. With false, it
      * deletes all that needs the certificate, such as what `whenSigned` declares. Default: true.
      */
-    keepSigned?: boolean;
+    keepSigned?: boolean; // @neutral
     /** CRLs for the root and the intermediate. Not allowed in development mode. Default: none. */
     revocation?: RevocationArgs;
     /**
      * The roots to trust besides `signed.root`, during a change of root: first the next one, then the former one. Each
      * value has the form of `signed.root`, and may hold several roots. Not allowed in development mode. Default: none.
      */
-    trustedRoots?: string[];
+    trustedRoots?: string[]; // @omissible
     /**
      * Confirms changes after which clients refuse certificates in use, as is right after a leak. Each refusal names the
      * value that confirms that one change. Not allowed in development mode. Default: none.
      */
-    allowOutage?: string[];
+    allowOutage?: string[]; // @neutral
     /**
      * Confirms that the server presents its new chain, or that clients have a renewed root: the digits that the update
      * and `portcullis status` print. A VaultCluster of the same stack needs none for its chain. Not allowed in
      * development mode. Default: none.
      */
-    inUse?: string[];
+    inUse?: string[]; // @neutral
     /** Whether `destroy` and removing the component are refused. Either would lose its keys and CRLs. Default: true. */
-    deletionProtection?: boolean;
+    deletionProtection?: boolean; // @neutral
 }

@@ -5,5 +5,5 @@ export interface LockoutArgs {
      * Confirms a change that is refused as a lock-out. The refusal prints the value, which is valid only for what it
      * lists. Default: none.
      */
-    allowLockout?: string;
+    allowLockout?: string; // @neutral
 }

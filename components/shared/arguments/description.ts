@@ -17,6 +17,8 @@ export interface ArgumentSpec extends ValueSpec {
     readonly required?: true;
     /** Whether the value must be known in a preview, and so cannot be an output or a promise. */
     readonly plain?: true;
+    /** Whether an output without a value counts as omitted. Otherwise it is refused (docs/adr/0054). */
+    readonly omissible?: true;
     /** The advice to show if the argument is missing or has the wrong type. */
     readonly remedy?: string;
 }

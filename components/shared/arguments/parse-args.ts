@@ -7,7 +7,6 @@ import { inspectOutput } from "../../../provider/engine/classes/internals";
 import { formatIssue, isUnknownAt } from "../../../provider/engine/inputs";
 import { NO_VALUE, UNKNOWN, type CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { findOmitter } from "./no-value";
 import { enterPosition, joinPath, mapParts, type Position } from "./positions";
 import { isLimitList, type WithDefaults } from "./schema";
 import { isDeferred, isObject } from "./type-guards";
@@ -77,7 +76,7 @@ export function parseArgs<Args, Values>(
             ? value.then(check)
             : pulumi.all([value]).apply(([result]) => check(result));
     };
-    const root = { path: "", key: kind, spec: describeArgs(kind), schema };
+    const root = { path: "", spec: describeArgs(kind), schema };
     // The cast is safe: `complete` keeps the shape of the arguments, and only adds the schema's defaults.
     return complete(normalizeValue(args, root.spec), root) as WithDefaults<Args, Values>;
 }
@@ -92,7 +91,7 @@ export function findArgFailures(
     schema: z.ZodType,
     resolved: ReadonlyMap<unknown, unknown> = new Map(),
 ): readonly CheckFailure[] {
-    const root: Position = { path: "", key: kind, spec: describeArgs(kind), schema };
+    const root: Position = { path: "", spec: describeArgs(kind), schema };
     const failures: CheckFailure[] = [];
     const substitute = (value: unknown, position: Position, isInOutput = false): unknown => {
         const isResolved = resolved.has(value);
@@ -119,13 +118,14 @@ export function findArgFailures(
     ];
 }
 
-function acceptsNoValue({ key, spec, isProperty, allowsNoValue }: Position): boolean {
-    return allowsNoValue === true || (isProperty === true && findOmitter(key, spec) === "component");
+/** Only the plugin can omit a plain argument, because it awaits outputs before the constructor runs. */
+function acceptsNoValue({ spec, allowsNoValue }: Position): boolean {
+    return allowsNoValue === true || (spec.omissible === true && spec.plain !== true);
 }
 
 /** Lists what a component's schema refuses of the arguments that its parent derives. They may contain `UNKNOWN`. */
 export function findPartFailures(kind: string, args: object, schema: z.ZodType): readonly CheckFailure[] {
-    return findSchemaFailures(schema, args, { path: "", key: kind, spec: describeArgs(kind), schema }, []);
+    return findSchemaFailures(schema, args, { path: "", spec: describeArgs(kind), schema }, []);
 }
 
 /** The schema sees an output, and a value that is already refused, as `UNKNOWN`. */

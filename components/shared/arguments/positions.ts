@@ -1,36 +1,29 @@
 /** Walks a component's arguments together with their generated description and their zod schema. */
 import { z } from "zod";
 import { isPlainObject } from "../../../provider/shared/text/mask-arguments";
-import type { ValueSpec } from "./description";
+import type { ArgumentSpec } from "./description";
 import { isObject } from "./type-guards";
 
 export interface Position {
     /** The name in messages, such as `roles["admin"].subjects[0]`. Empty for the arguments as a whole. */
     readonly path: string;
-    /** The same for all items and entries, such as "FederatedCredentials.roles.*.subjects.*". */
-    readonly key: string;
-    readonly spec: ValueSpec;
+    readonly spec: ArgumentSpec;
     /** The schema without its wrappers, if the value has one. */
     readonly schema: z.core.$ZodType | undefined;
     readonly defaultValue?: unknown;
-    /** Whether it is a property that an object's type declares, and not an item or an entry. */
-    readonly isProperty?: boolean;
     /** Whether an entry without a value counts as omitted, here and below. */
     readonly allowsNoValue?: boolean;
 }
 
 /** Returns the position of a list's item, a map's entry or an object's property. */
 export function enterPosition(
-    { path, key, spec, schema, allowsNoValue = false }: Position,
+    { path, spec, schema, allowsNoValue = false }: Position,
     step: PropertyKey,
 ): Position {
     const name = String(step);
     const subscript = typeof step === "number" ? `[${name}]` : spec.kind === "table" ? `["${name}"]` : name;
-    const isProperty = Object.hasOwn(spec.of ?? {}, name);
     return unwrapSchema({
         path: joinPath(path, subscript),
-        key: `${key}.${isProperty ? name : "*"}`,
-        isProperty,
         spec: spec.each ?? spec.of?.[name] ?? {},
         schema: getPartSchema(schema, name),
         allowsNoValue,

@@ -45,5 +45,5 @@ export interface DevelopmentVaultArgs
      * A local folder, in whose subfolder `<stack>/<name>` each run writes the root's certificate and the
      * administrator's certificate and key. Git ignores the subfolder. Default: ".vault".
      */
-    folder?: string;
+    folder?: string; // @neutral
 }

@@ -144,6 +144,7 @@ export interface ProductionAccessArgs extends Omit<
     workloads?: Record<string, ProductionWorkloadsArgs>;
 }
 
+/** @needsValue The parts' arguments are derived from which of these are given. */
 export interface ProductionVaultArgs
     extends Pick<VaultClusterArgs, TopClusterArg>, Pick<VaultPkiArgs, TopIssuerArg> {
     /**
@@ -178,22 +179,22 @@ export interface ProductionVaultArgs
      * for a change of root, trusted-roots.pem. Each Vault and stack needs its own. Give it relative to the program, so
      * that it is the same in every clone. Default: ".", unless the stack is new and finds an intermediate's key there.
      */
-    folder?: string;
+    folder?: string; // @noGain
     /**
      * Vault's URL from the machine that runs Pulumi, for example "https://127.0.0.1:8200" through a tunnel. With a
      * tunnel, turning off `cluster.enableSsm` counts as a lock-out. Default: `https://<serverName>:8200`.
      */
-    address?: pulumi.Input<string>;
+    address?: pulumi.Input<string>; // @sample "https://127.0.0.1:8200"
     /**
      * For a rebuild from a snapshot, in a new stack. "nodes" deploys the nodes and does not initialise them. After the
      * restore, "adopt" takes over what is in Vault. Then remove it. Default: none.
      */
-    rebuild?: "nodes" | "adopt";
+    rebuild?: "nodes" | "adopt"; // @noGain
     /**
      * Whether the CAs, the cluster, the issuer and the sign-in are protected against deletion. To take them down, set it to
      * false, run `pulumi up`, and then destroy. Default: true.
      */
-    deletionProtection?: boolean;
+    deletionProtection?: boolean; // @noGain
     /** Further arguments of OfflineAuthority. Default: none. */
     authority?: ProductionAuthorityArgs;
     /** Further arguments of VaultCluster. Default: none. */

@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { AlertRuleArgs } from "../../kubernetes/alerts";
 
+/** @neutral The component only declares alerts and a dashboard. */
 export interface VaultMonitoringArgs {
     /**
      * An existing Kubernetes namespace for the PrometheusRule and the dashboard's ConfigMap.
@@ -37,7 +38,7 @@ export interface VaultMonitoringArgs {
      * Expiry times of AppRole secret ids, by display name, for example VaultPki's `approles.certManager.secretIdEnd`.
      * The value may be undefined for a secret id that never expires. Default: none.
      */
-    secretIds?: Record<string, pulumi.Input<string | undefined>>;
+    secretIds?: Record<string, pulumi.Input<string | undefined>>; // @sample "2030-03-01T12:00:00Z"
     /** The severities, and labels for the alerts and the PrometheusRule. Default: each property's own default. */
     alerts?: AlertRuleArgs;
     /** Labels with which Grafana's sidecar finds the dashboard. Default: { grafana_dashboard: "1" }. */

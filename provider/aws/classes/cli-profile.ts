@@ -67,37 +67,37 @@ export interface CliProfileArgs {
     /** The ARN of the role to assume, for example the output `roles.<name>.arn` of FederatedCredentials. */
     roleArn: pulumi.Input<string>;
     /** The ARN of the SAML provider in AWS. Only needed if the role trusts several providers. */
-    providerArn?: pulumi.Input<string>;
+    providerArn?: pulumi.Input<string>; // @omissible
     /** Where to sign in. */
     signIn: pulumi.Input<SignInArgs>;
     /** How long a session lasts, from 20m to 12h, and no longer than the role allows. Default: `"1h"`. */
-    duration?: pulumi.Input<string>;
+    duration?: pulumi.Input<string>; // @omissible
     /** The region that tools use with this profile, and whose STS is called. Default: none in the profile. */
-    region?: pulumi.Input<string>;
+    region?: pulumi.Input<string>; // @omissible
     /** A program that asks for passwords and codes when there is no terminal. An absolute path, or one that starts with `~/`. */
-    askpass?: pulumi.Input<string>;
+    askpass?: pulumi.Input<string>; // @omissible
     /** A PEM file with additional CA certificates to trust. An absolute path, or one that starts with `~/`. */
-    caFile?: pulumi.Input<string>;
+    caFile?: pulumi.Input<string>; // @omissible
     /** Where sessions are kept. Default: `"keyring"`, or a file if there is no keyring. */
-    cache?: pulumi.Input<"keyring" | "file">;
+    cache?: pulumi.Input<"keyring" | "file">; // @omissible
     /**
      * The program and first arguments that run `portcullis`. The program is a full path or a name on PATH. Default: the
      * copy in the Pulumi project, which stops working if the project's folder is removed. For a global installation,
      * use `["portcullis"]`. On Windows, the AWS CLI cannot start a global installation by that name.
      */
-    command?: pulumi.Input<pulumi.Input<string>[]>;
+    command?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /**
      * The file to write: an absolute path, or one that starts with `~/`, the home directory of the user who runs the
      * deployment. Default: the file that AWS tools read, `AWS_CONFIG_FILE` or else `~/.aws/config`. A missing file is
      * created, and so is a missing directory (0700). A symbolic link is followed, and is not replaced.
      */
-    path?: pulumi.Input<string>;
+    path?: pulumi.Input<string>; // @omissible
     /**
      * Whether to adopt an existing profile of this name, at creation only. Default: false, and a profile that has
      * credentials already is refused (`AmbiguousMatch`). Adopting replaces only the credentials. The original is saved
      * in the state, encrypted, and in `<file>.<profile>.found` (0600); destroying this resource restores it.
      */
-    adopt?: pulumi.Input<boolean>;
+    adopt?: pulumi.Input<boolean>; // @omissible
 }
 
 /**

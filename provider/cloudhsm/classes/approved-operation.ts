@@ -49,7 +49,7 @@ interface OperationInputArgs extends Pick<ApprovedOperationArgs, "cluster" | "re
     /** The approvers and required approvals: `approvers`, `approvals` and `requesterMayApprove` of QuorumPolicy. */
     policy: pulumi.Input<ApprovalPolicy>;
     /** The text of the manifest, which approvers sign. If it is missing, previews show the command that writes it. */
-    manifest?: pulumi.Input<string | undefined>;
+    manifest?: pulumi.Input<string | undefined>; // @omissible
     /** The approvers' signatures of the manifest, as text. */
     approvals: pulumi.Input<readonly string[]>;
     /**

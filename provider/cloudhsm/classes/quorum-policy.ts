@@ -31,26 +31,26 @@ export interface ApprovalCountsArgs {
 
 export interface QuorumPolicyArgs {
     /** The cluster's ID, such as "cluster-likphkxygsn". Changing it replaces the policy. */
-    cluster: pulumi.Input<string>;
+    cluster: pulumi.Input<string>; // @lockout entry
     /**
      * The administrators who may approve operations: 2 to 1024 people. A preview fails if there are fewer approvers
      * than required approvals, and warns if there are fewer than two spare approvers.
      */
-    approvers: pulumi.Input<readonly pulumi.Input<ApproverArgs>[]>;
+    approvers: pulumi.Input<readonly pulumi.Input<ApproverArgs>[]>; // @lockout entry
     /** The number of approvals that each kind of operation requires. */
-    approvals: pulumi.Input<ApprovalCountsArgs>;
+    approvals: pulumi.Input<ApprovalCountsArgs>; // @lockout guarded
     /** Whether the requester of an operation may also approve it, as CloudHSM allows. Default: true. */
-    requesterMayApprove?: pulumi.Input<boolean>;
+    requesterMayApprove?: pulumi.Input<boolean>; // @omissible @lockout guarded
     /**
      * The user names of approvers whom no change may lock out: a preview fails if one is removed from `approvers`.
      * Default: none. Another `quorumKey`, and replacing all approvers at once, are always refused.
      */
-    protect?: pulumi.Input<readonly pulumi.Input<string>[]>;
+    protect?: pulumi.Input<readonly pulumi.Input<string>[]>; // @lockout none @noGain
     /**
      * Confirms a change that is refused as a lock-out. The refusal prints the value, which confirms only the losses that
      * it was printed for. Default: none.
      */
-    allowLockout?: string;
+    allowLockout?: string; // @neutral
 }
 
 const SECRET_STEPS_WARNING = `some steps must be done by hand. They name approvers, who are secret: read them in the output ${quoteArgument("pending")}.`;

@@ -21,6 +21,7 @@ import { canRunProviders, getFullStackName, oncePerRun } from "./engine";
 import { findForeignProvider, TIMEOUT_OPTIONS, validateOptions, type UnsupportedOptions } from "./options";
 import { chooseProvider } from "./plugin";
 import { setRootResource } from "./root-resource";
+import { RESOURCE_LIMITS } from "../../../generated/resource-limits";
 import { RESOURCE_TYPES, type TypeToken, type TypeDeclaration, withDefaultLabel } from "../../catalogue";
 import { offerDynamicHost } from "../installation/inline-host";
 import { isProgramProcess, getMocks } from "./internals";
@@ -57,7 +58,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         opts: pulumi.CustomResourceOptions = {},
     ) {
         const declaration: TypeDeclaration = RESOURCE_TYPES[token];
-        const { outputs, secrets, limits = [] } = declaration;
+        const { outputs, secrets } = declaration;
         const defaultLabel = `${pulumi.getProject()}/${pulumi.getStack()} ${name}`;
         const args = withDefaultLabel(declaration, inputs as Readonly<Record<string, unknown>>, defaultLabel);
         const { source, options } = chooseProvider(token, name, opts);
@@ -78,7 +79,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
             .filter(([key, value]) => secrets.includes(key) && value !== undefined)
             .map(([key, value]): [string, unknown] => [key, pulumi.secret(value)]);
         const limitInputs = Object.entries(args)
-            .filter(([key]) => limits.includes(key) && canRunProviders())
+            .filter(([key]) => RESOURCE_LIMITS[token]?.includes(key) === true && canRunProviders())
             .map(([key, value]): [string, unknown] => [key, markMissingOutputs(value)]);
         const usesAccount = isOutscale || (declaration.uses === "outscale" && HINTS_INPUT in args);
         const naming = canRunProviders() && !isRead ? getNaming() : undefined;

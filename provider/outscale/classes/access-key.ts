@@ -12,40 +12,40 @@ export interface AccessKeyArgs {
      * The EIM (OUTSCALE's IAM) user that owns the key. Default: the user whose key the provider uses, for example root.
      * Changing the user replaces the key. A new key needs this argument, `lifetime` or `expirationDate`.
      */
-    userName?: pulumi.Input<string>;
+    userName?: pulumi.Input<string>; // @lockout guarded
     /**
      * When the key expires: an RFC 3339 date-time ("2027-01-31T12:00:00Z"), or a date, which means midnight UTC. You
      * must extend it yourself. Cannot be combined with `lifetime`. Without either, the key never expires.
      */
-    expirationDate?: pulumi.Input<string>;
+    expirationDate?: pulumi.Input<string>; // @lockout guarded
     /**
      * How long each key lasts, for example "90d". The key is rotated before it expires. An adopted key is not rotated:
      * it expires this long after its adoption.
      */
-    lifetime?: pulumi.Input<string>;
+    lifetime?: pulumi.Input<string>; // @lockout guarded @sample "70d"
     /**
      * How long before its expiration a key is rotated, for example "30d": the first `up` in that period rotates it.
      * Only with `lifetime`, and not for an adopted key. Default: a third of `lifetime`.
      */
-    rotateBefore?: pulumi.Input<string>;
+    rotateBefore?: pulumi.Input<string>; // @omissible @lockout guarded @sample "4d"
     /**
      * How long the previous key keeps working after a rotation, for example "7d". The first `up` after that period
      * tests the current key (`ProofFailed` if the test fails), then deletes the previous key. Default: the same as
      * `rotateBefore`. `overlap` plus `rotateBefore` must be shorter than `lifetime`.
      */
-    overlap?: pulumi.Input<string>;
+    overlap?: pulumi.Input<string>; // @omissible @lockout guarded
     /**
      * The ids of keys that their holders now use. After a rotation, `portcullis status` asks for attention until the new
      * id is listed here, or the previous key stops working. It changes no key; other ids are ignored. Default: none.
      */
-    inUse?: pulumi.Input<pulumi.Input<string>[]>;
+    inUse?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** Default: `ACTIVE`. `INACTIVE` deactivates the current key, deletes the previous key, and pauses rotation. */
-    state?: pulumi.Input<"ACTIVE" | "INACTIVE">;
+    state?: pulumi.Input<"ACTIVE" | "INACTIVE">; // @lockout guarded
     /**
      * The key's tag. Default: `<project>/<stack> <name>`. While a key is being created, its tag begins with
      * "portcullis-pending". The tag of an adopted key is replaced, and restored when the resource is deleted.
      */
-    tag?: pulumi.Input<string>;
+    tag?: pulumi.Input<string>; // @neutral
     /**
      * The id of an existing key to adopt instead of creating one. Only used at creation. The key's secret stays
      * unknown, and the key is never rotated. Removing or destroying the resource deactivates the key, unless Pulumi
@@ -53,11 +53,11 @@ export interface AccessKeyArgs {
      * fails (`AmbiguousMatch`) if the user has no such key, or if adoption would reactivate the key or remove its
      * expiration date: declare the key as it is, and change it in a later deployment.
      */
-    adoptId?: pulumi.Input<string>;
+    adoptId?: pulumi.Input<string>; // @omissible @lockout guarded
     /** Client certificates to present if the access rules reject the configured identity. Default: none. */
-    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>;
+    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>; // @omissible
     /** The `name` of an ApiAccessPlan that supplies the client certificates. List that plan in `dependsOn`. */
-    plan?: pulumi.Input<string>;
+    plan?: pulumi.Input<string>; // @omissible
 }
 
 /**

@@ -24,18 +24,18 @@ export interface ApiAccessPlanArgs {
     /** The identities that the rules must admit. Default: none. */
     protect?: pulumi.Input<pulumi.Input<ProtectedIdentityArgs>[]>;
     /** The name by which other resources refer to this plan (`plan`). Unique within a program. Default: "plan". */
-    name?: pulumi.Input<string>;
+    name?: pulumi.Input<string>; // @omissible
     /**
      * Client certificates to present, in this order, if the account's rules reject the configured identity. They are
      * used by the resources that name this plan. Encrypted in state. Default: none, and no resource can use the plan.
      */
-    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>;
+    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>; // @omissible
     /** All certificate holders, for the access table. Previews print that table if `clientCertificates` is set. */
-    holders?: pulumi.Input<pulumi.Input<HolderArgs>[]>;
+    holders?: pulumi.Input<pulumi.Input<HolderArgs>[]>; // @omissible
     /** For the access table: descriptions of the callers that lose access with the first deployment. */
-    closes?: pulumi.Input<pulumi.Input<string>[]>;
+    closes?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** For the access table: descriptions of the callers that keep access through rules with `isKept`. */
-    stays?: pulumi.Input<pulumi.Input<string>[]>;
+    stays?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
 }
 
 /** The holder of a client certificate. */

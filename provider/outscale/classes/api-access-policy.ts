@@ -24,27 +24,27 @@ export interface ApiAccessPolicyArgs {
      * Confirms that `secureMode` ends Pulumi's own key, or one of the stack. The refusal prints the value. Default:
      * none.
      */
-    allowLockout?: pulumi.Input<string>;
+    allowLockout?: pulumi.Input<string>; // @omissible
     /**
      * Whether to only loosen the account's policy, and never tighten it. Destroy then changes nothing. Use this before
      * you add keys and rules that the old policy would not allow. Default: false.
      */
-    onlyRelax?: pulumi.Input<boolean>;
+    onlyRelax?: pulumi.Input<boolean>; // @omissible
     /** A KeyAudit's `blocking` output, so that previews list the keys that block this policy. Default: none. */
-    blocking?: pulumi.Input<BlockingKey[]>;
+    blocking?: pulumi.Input<BlockingKey[]>; // @omissible
     /** Like `blocking`, for access rules: the `blockingRules` output of a KeyAudit. Default: none. */
-    blockingRules?: pulumi.Input<string[]>;
+    blockingRules?: pulumi.Input<string[]>; // @omissible
     /**
      * The original policy, as the `found` output of an earlier KeyAudit. Destroy restores that policy, even if the
      * first deployment was interrupted. Default: the account's policy when this resource is created.
      */
-    record?: pulumi.Input<AccountRecord>;
+    record?: pulumi.Input<AccountRecord>; // @omissible
     /** A client certificate for test calls, which must succeed before and after the trusted session is enabled. */
-    probe?: pulumi.Input<PresentedCertificateArgs>;
+    probe?: pulumi.Input<PresentedCertificateArgs>; // @omissible
     /** Client certificates to present if the access rules reject the configured identity. Default: none. */
-    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>;
+    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>; // @omissible
     /** The `name` of an ApiAccessPlan that supplies the client certificates. List that plan in `dependsOn`. */
-    plan?: pulumi.Input<string>;
+    plan?: pulumi.Input<string>; // @omissible
 }
 
 /**

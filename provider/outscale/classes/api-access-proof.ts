@@ -21,22 +21,22 @@ export interface ApiAccessProofArgs extends GuardedArgs {
      * The client certificate for the test call. The declared rules must admit it from at least one address. Without
      * one, the rules are checked but no test call is made.
      */
-    probe?: pulumi.Input<PresentedCertificateArgs>;
+    probe?: pulumi.Input<PresentedCertificateArgs>; // @omissible
     /**
      * Whether each identity in `protect` must also be admitted with its previous certificate, which the identity keeps
      * using until this deployment ends. Default: true. If the program has several ApiAccessProof resources, set this to
      * false on all but the one deployed last, because only that resource's state shows that a deployment completed.
      */
-    protectPrevious?: pulumi.Input<boolean>;
+    protectPrevious?: pulumi.Input<boolean>; // @omissible
     /**
      * The `restores` output of each RetiredApiAccessRule. Set it only on the ApiAccessProof that is deployed last. On
      * destroy, that resource first restores the deleted rules, so that later deletions need no client certificate. With
      * this set, the proof is also repeated whenever the account has gained a rule or lost a declared rule. Default: the
      * proof restores no rules, and is not repeated for such changes.
      */
-    restores?: pulumi.Input<pulumi.Input<RecordedRule[]>[]>;
+    restores?: pulumi.Input<pulumi.Input<RecordedRule[]>[]>; // @omissible
     /** Ids of rules that are managed elsewhere and may stay. Previews do not report them. Default: none. */
-    knownRules?: pulumi.Input<pulumi.Input<string>[]>;
+    knownRules?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
 }
 
 /**

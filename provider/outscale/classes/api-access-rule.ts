@@ -18,7 +18,7 @@ export interface ApiAccessRuleArgs extends GuardedArgs {
     /** Addresses or CIDR ranges, one of which the call must come from. Default: any. */
     ipRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /** The rule's description. Default: `<project>/<stack> <name>`. */
-    description?: pulumi.Input<string>;
+    description?: pulumi.Input<string>; // @omissible
     /**
      * Whether to adopt (take over) an existing rule with the same criteria, whatever its description. Default: false.
      * Only used at creation. If no rule matches, a new one is created. If several match and none has this description,
@@ -26,24 +26,24 @@ export interface ApiAccessRuleArgs extends GuardedArgs {
      * unless somebody has changed its criteria since. So does removing it from the program, unless the rule would then
      * admit more callers.
      */
-    adopt?: pulumi.Input<boolean>;
+    adopt?: pulumi.Input<boolean>; // @omissible
     /**
      * The id (`aar-…`) of an existing rule to take over, as with `adopt`. The rule gets the criteria declared here.
      * Only used at creation. Creation fails (`AmbiguousMatch`) if the account has no such rule, or if the new criteria
      * would admit more callers and `widen` is not true.
      */
-    adoptId?: pulumi.Input<string>;
+    adoptId?: pulumi.Input<string>; // @omissible
     /**
      * Whether adopting a rule may make it admit more callers. Default: false. Only used at creation, because previews
      * show the effect of later changes. If someone narrows an adopted rule outside Pulumi, an update that would widen
      * it again fails (`AmbiguousMatch`). Refresh first, so that the preview shows the widening.
      */
-    widen?: pulumi.Input<boolean>;
+    widen?: pulumi.Input<boolean>; // @omissible
     /**
      * Whether to narrow the rule by creating a new one, and deleting the old one at the end of the deployment. An
      * ApiAccessProof can then test the new rule first. Adopted rules are always changed in place. Default: false.
      */
-    replaceToNarrow?: pulumi.Input<boolean>;
+    replaceToNarrow?: pulumi.Input<boolean>; // @omissible
 }
 
 /**

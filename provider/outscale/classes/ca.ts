@@ -7,18 +7,18 @@ export interface CaArgs extends GuardedArgs {
     /** Exactly one CA certificate (PEM). Text around it is ignored. Changing the certificate replaces the CA. */
     caPem: pulumi.Input<string>;
     /** The CA's description. Default: `<project>/<stack> <name>`. */
-    description?: pulumi.Input<string>;
+    description?: pulumi.Input<string>; // @omissible
     /**
      * Take over an existing CA with the same certificate, whatever its description. Default: false. Only used at
      * creation. If no CA matches, a new one is created. If several match and none has this description, creation
      * fails (`AmbiguousMatch`). Destroying an adopted CA restores its description, and deletes nothing.
      */
-    adopt?: pulumi.Input<boolean>;
+    adopt?: pulumi.Input<boolean>; // @omissible
     /**
      * The id (`ca-…`) of an existing CA to take over, as with `adopt`. Only used at creation. Creation fails
      * (`AmbiguousMatch`) if the account has no CA with this id and certificate.
      */
-    adoptId?: pulumi.Input<string>;
+    adoptId?: pulumi.Input<string>; // @omissible
 }
 
 /**

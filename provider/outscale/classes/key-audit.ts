@@ -10,7 +10,7 @@ export type { BlockingKey } from "../policy/trusted-session";
 
 export interface KeyAuditArgs {
     /** Maximum lifetime to check the keys against, for example "90d". Default: any expiration date is accepted. */
-    maxAccessKeyExpiration?: pulumi.Input<string>;
+    maxAccessKeyExpiration?: pulumi.Input<string>; // @omissible
     /**
      * Expiration dates to set, by access key id. A value is a fixed date ("2027-01-31") or a duration from now ("90d").
      * Once less than a third of a duration remains, the next `pulumi up` renews it. A key's state and tag are not
@@ -19,23 +19,23 @@ export interface KeyAuditArgs {
      * destroyed, unless its original date was earlier, or Pulumi itself uses it. Nothing extends it then, and a warning
      * names it.
      */
-    expire?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    expire?: pulumi.Input<Record<string, pulumi.Input<string>>>; // @omissible
     /**
      * Ids of keys to deactivate and delete. They cannot be restored. The key that the provider itself uses is refused
      * (`Lockout`). Default: none.
      */
-    remove?: pulumi.Input<pulumi.Input<string>[]>;
+    remove?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /**
      * Values that make the provider read the account again when they change, for example ids and dates of keys that the
      * program creates. Default: none.
      */
-    triggers?: pulumi.Input<pulumi.Input<string>[]>;
+    triggers?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** An earlier audit's `found` output. It preserves the original dates and policy if this run is interrupted. */
-    record?: pulumi.Input<AccountRecord>;
+    record?: pulumi.Input<AccountRecord>; // @omissible
     /** Client certificates to present if the access rules reject the configured identity. Default: none. */
-    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>;
+    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>; // @omissible
     /** The `name` of an ApiAccessPlan that supplies the client certificates. List that plan in `dependsOn`. */
-    plan?: pulumi.Input<string>;
+    plan?: pulumi.Input<string>; // @omissible
 }
 
 /**

@@ -11,18 +11,18 @@ import type { PresentedCertificateArgs, GuardedArgs } from "./shared";
  */
 export interface RuleCriteriaArgs {
     /** `aar-` and 32 hexadecimal digits. */
-    ruleId?: pulumi.Input<string>;
+    ruleId?: pulumi.Input<string>; // @omissible
     /** The rule's complete description, compared exactly. */
-    description?: pulumi.Input<string>;
+    description?: pulumi.Input<string>; // @omissible
     /** Every CA (`ca-…`) that the rule names. An empty list matches a rule that requires no certificate. */
-    caIds?: pulumi.Input<pulumi.Input<string>[]>;
+    caIds?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** Every subject common name that the rule lists, compared exactly. An empty list matches a rule with none. */
-    cns?: pulumi.Input<pulumi.Input<string>[]>;
+    cns?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** Every address and CIDR range of the rule, in any notation. An empty list matches a rule with none. */
-    ipRanges?: pulumi.Input<pulumi.Input<string>[]>;
+    ipRanges?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
 }
 
-/** The criteria of the rule to record. Changed criteria create a new record. */
+/** The criteria of the rule to record. Changed criteria create a new record. @omissible */
 export interface ApiAccessRuleRecordArgs extends RuleCriteriaArgs, Pick<GuardedArgs, "plan"> {
     /** Ids of rules to ignore, even if they match. Default: none. */
     knownRules?: pulumi.Input<pulumi.Input<string>[]>;
@@ -51,17 +51,17 @@ export function getRecordedRule(record: ApiAccessRuleRecord): pulumi.Output<Reco
 /** The criteria of the rule to retire, and the conditions for deleting it. */
 export interface RetiredApiAccessRuleArgs extends RuleCriteriaArgs, GuardedArgs {
     /** The `id` of the ApiAccessProof (lock-out check) that must pass before the rule is deleted. Default: none. */
-    proof?: pulumi.Input<string>;
+    proof?: pulumi.Input<string>; // @omissible
     /** Ids of rules to keep, even if they match. Default: none. */
-    knownRules?: pulumi.Input<pulumi.Input<string>[]>;
+    knownRules?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
 }
 
 /** The inputs that the provider receives, after the constructor has recorded the rule. */
 interface ProviderInputs extends GuardedArgs, Pick<RetiredApiAccessRuleArgs, "proof" | "knownRules"> {
     /** The rule to retire: `found` of an ApiAccessRuleRecord. */
-    record?: pulumi.Input<RecordedRule | undefined>;
+    record?: pulumi.Input<RecordedRule | undefined>; // @omissible
     /** The criteria that identified the recorded rule. */
-    criteria?: RuleCriteriaArgs;
+    criteria?: RuleCriteriaArgs; // @omissible
 }
 
 /**

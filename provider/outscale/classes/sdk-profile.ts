@@ -8,7 +8,7 @@ export interface SdkProfileArgs {
      * The profile's format. Default: `"sdk"`, the only one, for octl, the SDKs, the Terraform provider and this
      * package. osc-cli can read such a profile if it has neither a certificate nor an endpoint.
      */
-    client?: pulumi.Input<"sdk">;
+    client?: pulumi.Input<"sdk">; // @neutral
     /** The profile's name. A change replaces the profile. */
     profile: pulumi.Input<string>;
     /**
@@ -17,7 +17,7 @@ export interface SdkProfileArgs {
      * ignore the older file. Otherwise a missing file and its directory (0700) are created. Symbolic links are
      * followed.
      */
-    path?: pulumi.Input<string>;
+    path?: pulumi.Input<string>; // @neutral
     /** The profile's access key. */
     accessKeyId: pulumi.Input<string>;
     /** The access key's secret. Always encrypted in state. */
@@ -26,29 +26,29 @@ export interface SdkProfileArgs {
      * The profile's region. Default: the region in `endpoint`, if that is an OUTSCALE endpoint; otherwise the region
      * that the deployment uses (from the stack's configuration, the environment or a profile); otherwise "eu-west-2".
      */
-    region?: pulumi.Input<string>;
+    region?: pulumi.Input<string>; // @neutral
     /**
      * The API endpoint: `https://<host>[:<port>]`, with or without `/api/v1`. Default: OUTSCALE's endpoint for `region`
      * or, if `region` is unset, the deployment's endpoint.
      */
-    endpoint?: pulumi.Input<string>;
+    endpoint?: pulumi.Input<string>; // @neutral
     /**
      * The certificate to present, with its key. Both are written to one file next to the profile file,
      * `<file>.<profile>.pem` (0600), because osc-sdk-python only reads certificates from files. The profile refers
      * to that file, and it is deleted with the profile. Always encrypted in state. Default: none.
      */
-    clientCertificate?: pulumi.Input<PresentedCertificateArgs>;
+    clientCertificate?: pulumi.Input<PresentedCertificateArgs>; // @omissible
     /**
      * Instead of `clientCertificate`: a PEM file of your own with the certificate and its key, in one file because some
      * clients do not accept two. An absolute path, or one that begins with `~/`. Default: none.
      */
-    clientCertificateFile?: pulumi.Input<string>;
+    clientCertificateFile?: pulumi.Input<string>; // @omissible
     /**
      * Take over an existing profile of this name. Default: false, which refuses an existing profile (`AmbiguousMatch`).
      * Only used at creation. The original profile is kept in state, encrypted, and next to the file in
      * `<file>.<profile>.found` (0600). Destroying this resource restores the keys that it overwrote.
      */
-    adopt?: pulumi.Input<boolean>;
+    adopt?: pulumi.Input<boolean>; // @neutral
 }
 
 /**

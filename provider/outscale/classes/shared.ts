@@ -15,7 +15,7 @@ export interface PresentedCertificateArgs {
 /** An identity that must keep its access: changes that would lock it out are refused. */
 export interface ProtectedIdentityArgs {
     /** Its name in error messages. Use the same name for an identity in every deployment. */
-    name: pulumi.Input<string>;
+    name: pulumi.Input<string>; // @omissible
     /** The address or CIDR range that it calls from. Default: any IPv4 address. */
     sourceIp?: pulumi.Input<string>;
     /** The client certificate that it presents: exactly one (PEM). Required unless `sourceIp` is set. */
@@ -36,7 +36,7 @@ export interface SharedArgs {
      * Client certificates to present, in this order, if the account's rules reject the configured identity. They keep a
      * program working after it has made the account require a certificate. Encrypted in state. Default: none.
      */
-    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>;
+    clientCertificates?: pulumi.Input<pulumi.Input<PresentedCertificateArgs>[]>; // @omissible
 }
 
 /** The shared arguments of resources that can take `protect` and `clientCertificates` from an ApiAccessPlan. */

@@ -11,13 +11,13 @@ export interface KeyFileArgs {
      *
      * @remedy Give the path of the key file, for example "authority.pem".
      */
-    path: pulumi.Input<string>;
+    path: pulumi.Input<string>; // @lockout guarded
     /**
      * The name of the environment variable that holds the file's passphrase. It must be set whenever the key is needed.
      *
      * @remedy Give the name of the environment variable that holds the file's passphrase, for example "KEY_PASSPHRASE".
      */
-    passphraseVariable: pulumi.Input<string>;
+    passphraseVariable: pulumi.Input<string>; // @lockout guarded
 }
 
 /**
@@ -28,9 +28,9 @@ export interface CertificateAuthorityArgs {
     /** Common name of the subject: 1 to 64 characters, without control characters or a space at either end. */
     commonName: pulumi.Input<string>;
     /** Organization of the subject, with the same limits as `commonName`. Default: none. */
-    organization?: pulumi.Input<string>;
+    organization?: pulumi.Input<string>; // @omissible
     /** "RSA-2048", "RSA-3072", "RSA-4096", "EC-P256" or "EC-P384". Default: "RSA-4096". */
-    keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
+    keyAlgorithm?: pulumi.Input<KeyAlgorithm>; // @omissible
     /**
      * How long each certificate is valid: a whole number with s, m, h or d, for example "8h", at most "36500d".
      * Setting another value issues a new certificate with the same key. Default: "3650d", from the next renewal on.
@@ -42,7 +42,7 @@ export interface CertificateAuthorityArgs {
      * How long before expiry `pulumi up` renews the certificate, with the same key. A duration like `validity`, and
      * shorter than `validity`. Default: half of `validity` if that is at least "730d", otherwise "30d".
      */
-    renewBefore?: pulumi.Input<string>;
+    renewBefore?: pulumi.Input<string>; // @omissible
     /**
      * An encrypted file that stores the private key, which is then not in state. If the file exists, the passphrase
      * must decrypt it and its key must match `keyAlgorithm`. If the CA also exists, the file must hold that
@@ -51,7 +51,7 @@ export interface CertificateAuthorityArgs {
      */
     privateKeyFile?: pulumi.Input<KeyFileArgs>;
     /** Whether to refuse a change that would create a new CA. Default: true. */
-    permanent?: pulumi.Input<boolean>;
+    permanent?: pulumi.Input<boolean>; // @omissible
 }
 
 /**

@@ -15,29 +15,29 @@ export interface CertificateRequestArgs {
     /** Common name of the subject: 1 to 64 characters, without control characters or a space at either end. */
     commonName: pulumi.Input<string>;
     /** Organization of the subject, with the same limits as `commonName`. Default: none. */
-    organization?: pulumi.Input<string>;
+    organization?: pulumi.Input<string>; // @omissible
     /** Country of the subject: two capital letters (ISO 3166). Default: none. */
-    country?: pulumi.Input<string>;
+    country?: pulumi.Input<string>; // @omissible
     /** DNS names of a server, at least one. The first label may be `*`. Not allowed for a CA. */
-    dnsNames?: pulumi.Input<pulumi.Input<string>[]>;
+    dnsNames?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** IP addresses of a server. Default: none. Not allowed for a CA. */
-    ipAddresses?: pulumi.Input<pulumi.Input<string>[]>;
+    ipAddresses?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /** The DNS domains to request as a CA's name constraints. Default: no constraint. Not allowed for a server. */
     permittedDnsDomains?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * The IP ranges to request as a CA's name constraints, for example ["10.0.0.0/16"]; [] for none. Default: only
      * loopback, 127.0.0.1/32 and ::1/128. Requires `permittedDnsDomains`.
      */
-    permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>;
+    permittedIpRanges?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /**
      * The http:// address of the folder of CRLs. `portcullis sign csr` writes the URL of the signing CA's CRL
      * in that folder into the certificate. Default: none.
      */
-    crlUrl?: pulumi.Input<string>;
+    crlUrl?: pulumi.Input<string>; // @omissible
     /** "RSA-2048", "RSA-3072", "RSA-4096", "EC-P256" or "EC-P384". Default: "EC-P384". A change creates a new key. */
-    keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
+    keyAlgorithm?: pulumi.Input<KeyAlgorithm>; // @omissible
     /** The key's version number. Increase it to create a new key. Default: 1. */
-    generation?: pulumi.Input<number>;
+    generation?: pulumi.Input<number>; // @omissible
     /**
      * The encrypted file that stores the private key instead of the state. An existing file is used if the passphrase
      * decrypts it and its key matches `keyAlgorithm`. The file is never overwritten or deleted, so a new key needs
@@ -48,7 +48,7 @@ export interface CertificateRequestArgs {
      * The certificate in use, PEM. When the CSR changes, this certificate's CSR and key are retained in
      * `previous`, so the key in use is not lost. Changing only this argument has no effect.
      */
-    certificatePem?: pulumi.Input<string>;
+    certificatePem?: pulumi.Input<string>; // @omissible
 }
 
 /** A locally generated private key, and a CSR (PKCS#10) for it, to be signed elsewhere. */

@@ -21,16 +21,16 @@ export interface ClientCertificateArgs {
      */
     authorityCertificatePem: pulumi.Input<string>;
     /** The CA's private key, unencrypted PEM; encrypted in state. Give either this or `authorityKeyFile`. */
-    authorityPrivateKeyPem?: pulumi.Input<string | undefined>;
+    authorityPrivateKeyPem?: pulumi.Input<string | undefined>; // @omissible
     /** The encrypted file with the CA's private key. Needed only when a certificate is issued. */
-    authorityKeyFile?: pulumi.Input<KeyFileArgs>;
+    authorityKeyFile?: pulumi.Input<KeyFileArgs>; // @omissible
     /**
      * A CSR, PEM, for a key that never leaves its smart card or HSM. Only its public key is used.
      * Default: the resource generates a key.
      */
     csrPem?: pulumi.Input<string>;
     /** "RSA-2048", "RSA-3072", "RSA-4096", "EC-P256" or "EC-P384". Default: "RSA-4096". Not allowed with `csrPem`. */
-    keyAlgorithm?: pulumi.Input<KeyAlgorithm>;
+    keyAlgorithm?: pulumi.Input<KeyAlgorithm>; // @omissible
     /**
      * How long each certificate is valid: a whole number with s, m, h or d, for example "8h", at most "36500d".
      * Default: "365d". Capped at the CA's expiry.
@@ -40,12 +40,12 @@ export interface ClientCertificateArgs {
      * How long before expiry `pulumi up` renews the certificate. Renewal is skipped if the new certificate would not
      * expire later. A duration like `validity`, and shorter than `validity`. Default: "30d".
      */
-    renewBefore?: pulumi.Input<string>;
+    renewBefore?: pulumi.Input<string>; // @omissible
     /**
      * Confirms that the holder uses a new certificate: its serial number, or the last 8 digits. Until then,
      * `portcullis status` reports a pending rollout, and `credentials` keeps the earlier keys. Default: none.
      */
-    inUse?: pulumi.Input<pulumi.Input<string>[]>;
+    inUse?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
 }
 
 /**

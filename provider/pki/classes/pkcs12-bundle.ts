@@ -12,7 +12,7 @@ export interface Pkcs12BundleArgs {
      */
     privateKeyPem: pulumi.Input<string | undefined>;
     /** The CA certificates, PEM, in order from the certificate's issuer upwards. Default: none. */
-    chainPems?: pulumi.Input<pulumi.Input<string>[]>;
+    chainPems?: pulumi.Input<pulumi.Input<string>[]>; // @omissible
     /**
      * The file's password: 12 to 128 printable ASCII characters, without a space at either end. Encrypted in state.
      * Anyone who has the file can try passwords offline, so let a password manager generate it.
@@ -20,23 +20,23 @@ export interface Pkcs12BundleArgs {
      * @remedy Take it from the stack's secret configuration: config.requireSecret("bundlePassword").
      * @secret
      */
-    password: pulumi.Input<string>;
+    password: pulumi.Input<string>; // @neutral
     /**
      * The name that browsers and key stores show: 1 to 64 characters, without control characters or characters beyond
      * U+FFFF. Default: the certificate's common name.
      */
-    friendlyName?: pulumi.Input<string>;
+    friendlyName?: pulumi.Input<string>; // @neutral
     /**
      * "modern": AES-256 and HMAC-SHA-256, for Firefox, OpenSSL 1.1.1, Java 12, Windows Server 2019, and later versions.
      * "legacy": Triple DES and HMAC-SHA-1, which are weak, but required by older versions, and reportedly by the macOS
      * Keychain (Safari, Chrome) and Android up to 12. Default: "modern".
      */
-    encryption?: pulumi.Input<Pkcs12Encryption>;
+    encryption?: pulumi.Input<Pkcs12Encryption>; // @neutral
     /**
      * Rounds of each key derivation from the password: 10000 to 600000. Default: 250000, or 50000 with "legacy". Some
      * importers, such as the .NET runtime, refuse more than 300000.
      */
-    iterations?: pulumi.Input<number>;
+    iterations?: pulumi.Input<number>; // @neutral @sample 100000
 }
 
 /**

@@ -24,19 +24,19 @@ export interface SignedCertificatesArgs {
      */
     signed: ByTierInput<string>;
     /** Each tier's CSRs, PEM, the current one first. The certificate must match one. Default: not checked. */
-    requests?: ByTierInput<pulumi.Input<string>[]>;
+    requests?: ByTierInput<pulumi.Input<string>[]>; // @omissible
     /**
      * The DNS domains that a CA must be constrained to; a narrower constraint is accepted. Default: any
      * constraint, or none.
      */
-    permittedDnsDomains?: ByTierInput<pulumi.Input<string>[]>;
+    permittedDnsDomains?: ByTierInput<pulumi.Input<string>[]>; // @omissible
     /** The DNS domains that a CA will issue for. No constraint may exclude them. */
-    issuesFor?: ByTierInput<pulumi.Input<string>[]>;
+    issuesFor?: ByTierInput<pulumi.Input<string>[]>; // @omissible
     /**
      * How long servers may go on presenting these certificates once they are replaced, for example "90d". For that long,
      * an OfflineAuthority of the same stack counts them as in use. Default: none.
      */
-    overlap?: pulumi.Input<string>;
+    overlap?: pulumi.Input<string>; // @omissible
 }
 
 /**

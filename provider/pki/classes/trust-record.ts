@@ -9,11 +9,11 @@ export interface TrustRecordArgs {
     /** The revocation lists. */
     lists: PublishedList[];
     /** The bucket that serves them, if any. */
-    bucketName?: string | undefined;
+    bucketName?: string | undefined; // @omissible
     /** The serial numbers of the certificates that servers are known to present. */
-    inUse?: string[] | undefined;
+    inUse?: string[] | undefined; // @omissible
     /** Rises with each change of roots or lists, from 2. The first record has none. */
-    revision?: number | undefined;
+    revision?: number | undefined; // @omissible
 }
 
 /** Stores the deployed roots and revocation lists, for later previews and for `portcullis status`. */

@@ -83,60 +83,60 @@ export interface VaultDevelopmentArgs {
 
 export interface VaultInitializationArgs {
     /** The cluster's address: `https://<host>:8200`, reachable from where the program runs. Never plain HTTP. */
-    address: pulumi.Input<string>;
+    address: pulumi.Input<string>; // @lockout guarded @noGain
     /** The name in the servers' certificate, if it differs from the host in `address`, as with a tunnel. */
-    serverName?: pulumi.Input<string>;
+    serverName?: pulumi.Input<string>; // @omissible @lockout guarded @noGain
     /** The CAs, PEM, that issued the servers' certificate. Default: those in VAULT_CACERT, else the system's. */
-    caCertificatePem?: pulumi.Input<string>;
+    caCertificatePem?: pulumi.Input<string>; // @omissible @lockout guarded @noGain
     /** "openbao" or "vault". Default: "openbao". */
-    product?: pulumi.Input<"openbao" | "vault">;
+    product?: pulumi.Input<"openbao" | "vault">; // @neutral
     /** How many nodes the cluster has: 1, 3, 5 or 7. Default: 5. */
-    nodes?: pulumi.Input<ClusterSize>;
+    nodes?: pulumi.Input<ClusterSize>; // @neutral
     /**
      * A label that is stored in the cluster, by which later runs recognise that this resource initialised it. At most
      * 256 characters. Default: `<project>/<stack> <name>`.
      */
-    owner?: pulumi.Input<string>;
+    owner?: pulumi.Input<string>; // @neutral
     /** How many recovery shares are created, 3 to 255. Default: one for each of `pgpKeys`, otherwise 5. */
-    recoveryShares?: pulumi.Input<number>;
+    recoveryShares?: pulumi.Input<number>; // @omissible @lockout guarded
     /** How many shares a recovery needs: 2 to 254, and fewer than `recoveryShares`. Default: more than half. */
-    recoveryThreshold?: pulumi.Input<number>;
+    recoveryThreshold?: pulumi.Input<number>; // @lockout guarded
     /**
      * PGP public keys, armored or binary in base64: one per share, each from a different holder. Set exactly one of
      * this and `secretsManager`. Each key is tested by encrypting to it before any share is created. Adding,
      * removing or replacing a key replaces all shares, with the consent of today's holders.
      */
-    pgpKeys?: pulumi.Input<pulumi.Input<string>[]>;
+    pgpKeys?: pulumi.Input<pulumi.Input<string>[]>; // @lockout guarded
     /** Raise it to replace the shares without changing their holders, 1 to 1000. It needs `pgpKeys`. Default: 1. */
-    shareGeneration?: pulumi.Input<number>;
+    shareGeneration?: pulumi.Input<number>; // @omissible @lockout guarded @noGain The same holders get new shares.
     /**
      * Stores the shares in AWS Secrets Manager, instead of encrypting them to `pgpKeys`. No single identity should be
      * able to read `recoveryThreshold` or more of the secrets.
      */
-    secretsManager?: pulumi.Input<VaultShareSecretsArgs>;
+    secretsManager?: pulumi.Input<VaultShareSecretsArgs>; // @omissible @lockout guarded @noGain
     /**
      * The cluster's administrators, at least one. The deployment needs the certificate and key of one of them. A change
      * after which none of today's administrators can sign in fails the preview.
      */
-    administrators: pulumi.Input<pulumi.Input<VaultAdministratorArgs>[]>;
+    administrators: pulumi.Input<pulumi.Input<VaultAdministratorArgs>[]>; // @needsValue @lockout entry
     /** How autopilot removes dead nodes. Default: each setting's default. */
-    autopilot?: pulumi.Input<VaultAutopilotArgs>;
+    autopilot?: pulumi.Input<VaultAutopilotArgs>; // @neutral
     /**
      * How nodes sign in, which rolling upgrades need. If omitted, no role for nodes is written. Removing it later, or
      * replacing its CA or all its names, fails the preview as a lock-out.
      */
-    node?: pulumi.Input<VaultNodeArgs>;
+    node?: pulumi.Input<VaultNodeArgs>; // @omissible @lockout entry
     /**
      * The audit devices to enable. With Vault, set at least one. With OpenBao, set none: OpenBao accepts audit devices
      * only in its server configuration. This resource never disables a device.
      */
-    auditDevices?: pulumi.Input<pulumi.Input<VaultAuditDeviceArgs>[]>;
+    auditDevices?: pulumi.Input<pulumi.Input<VaultAuditDeviceArgs>[]>; // @neutral
     /**
      * For a server to try things out, as in DevelopmentVault: Pulumi signs in with this certificate and key instead of
      * files, and discards the recovery shares. It requires `nodes: 1`, and excludes `pgpKeys`, `secretsManager` and
      * `adopt`. It cannot be added or removed later. Default: none.
      */
-    development?: pulumi.Input<VaultDevelopmentArgs>;
+    development?: pulumi.Input<VaultDevelopmentArgs>; // @omissible @lockout guarded @noGain
     /**
      * Whether to take over a cluster that this stack did not initialise. The recovery shares are unchanged. The
      * policies `portcullis-…`, the declared roles and the autopilot settings are overwritten, but the update stops at a
@@ -144,18 +144,18 @@ export interface VaultInitializationArgs {
      * While `adopt` is set, undeclared administrators keep their access. A cluster that this stack initialised does not
      * need `adopt`, even if the Pulumi state was lost. Default: false.
      */
-    adopt?: pulumi.Input<boolean>;
+    adopt?: pulumi.Input<boolean>; // @omissible @lockout guarded @noGain
     /**
      * Who must keep access through every change: names of `administrators`, common names of their certificates, or
      * "nodes". The administrator `<name>-next` counts as `<name>`, so that a certificate can be renewed. The
      * administrator who deploys is always protected, and so is each who stays in the program. Default: no others.
      */
-    protect?: pulumi.Input<pulumi.Input<string>[]>;
+    protect?: pulumi.Input<pulumi.Input<string>[]>; // @lockout none @noGain
     /**
      * Confirms a change that is refused as a lock-out. The refusal prints the value, which confirms only the losses that
      * it was printed for. Default: none.
      */
-    allowLockout?: pulumi.Input<string>;
+    allowLockout?: pulumi.Input<string>; // @neutral
 }
 
 /**

@@ -18,16 +18,18 @@ export interface NodeReleaseArgs {
     /** A digest of the nodes' configuration apart from `image` and `program`. A change replaces the nodes. */
     content: pulumi.Input<string>;
     /** The cluster's arguments that affect nodes, by name, so that a preview can list changes. Default: none. */
-    settings?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    settings?: pulumi.Input<Record<string, pulumi.Input<string>>>; // @omissible
     /** The number of EC2 instance refreshes requested so far. A higher number retries an upgrade. Default: none. */
-    refreshes?: pulumi.Input<number>;
+    refreshes?: pulumi.Input<number>; // @omissible
     /** The AWS region of the nodes' subnets. It must equal `providerRegion`. */
     region: pulumi.Input<string>;
     /** The region of the AWS provider. */
     providerRegion: pulumi.Input<string>;
     /** Whether a new release replaces the running nodes one by one. If false, only new nodes run it. */
     rolling: pulumi.Input<boolean>;
-    /** The cluster to snapshot before nodes are replaced, and the folder to save to. Default: no snapshot. */
+    /**
+     * The cluster to snapshot before nodes are replaced, and the folder to save to. Default: no snapshot. @omissible
+     */
     snapshot?: pulumi.Input<{
         folder: pulumi.Input<string>;
         isDefaultFolder?: pulumi.Input<boolean>;

@@ -9,7 +9,7 @@ export type ClusterSize = (typeof CLUSTER_SIZES)[number];
 /** The autopilot settings that a program can set. */
 export interface AutopilotChoice {
     /** How long a node may be unreachable before it is removed from the voters: 2m to 15m. Default: "5m". */
-    readonly deadServerLastContactThreshold?: string | undefined;
+    readonly deadServerLastContactThreshold?: string | undefined; // @neutral @sample "10m"
     /**
      * The number of voters, dead or alive, below which autopilot removes no node: 3 to the cluster's size. Default: 3.
      *
@@ -17,7 +17,7 @@ export interface AutopilotChoice {
      * With 5, each stays a voter until its replacement votes, so one more loss breaks the quorum. Only a leader removes
      * nodes, so no value helps if a majority dies before any node is removed.
      */
-    readonly minQuorum?: number | undefined;
+    readonly minQuorum?: number | undefined; // @neutral @sample 4
 }
 
 /** The server rejects a smaller `min_quorum` when dead server cleanup is enabled. */

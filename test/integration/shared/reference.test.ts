@@ -10,6 +10,7 @@ import { findInputMismatches } from "../../../tools/reference/inputs";
 import { generateReferenceFiles } from "../../../tools/reference/main";
 import { writeExampleFiles } from "../../support/shared/languages/example-files";
 import { readComponents } from "../../../tools/reference/components";
+import { checkSchemas } from "../../../tools/reference/load-schemas";
 import { readResources } from "../../../tools/reference/resources";
 import { loadSources } from "../../../tools/reference/sources";
 
@@ -61,13 +62,22 @@ describe("the reference", function () {
         }
     });
 
+    it("fails where a component's schema has a key that is no argument", () => {
+        const components = readComponents(loadSources(resolve(".")));
+        checkSchemas(components);
+        assert.throws(() => {
+            checkSchemas(components.map((component) => ({ ...component, arguments: {} })));
+        }, /account-mfa.schema\.ts: remove .*authority/);
+    });
+
     it("is not written where arguments and the provider's schema differ", () => {
         const said = {
             isRequired: false,
             isPlain: false,
             comment: "",
             remedy: undefined,
-            renamed: undefined,
+            tags: {},
+            file: "",
         };
         const text = { ...said, shape: { kind: "text", values: undefined, text: "string" } } as const;
         const number = { ...said, shape: { kind: "number", text: "number" } } as const;

@@ -71,18 +71,21 @@ const appRoleSchema = schemaFor<BackupAppRoleArgs>()
         }),
     );
 
-const methods = {
+const drillMethods = {
     jwt: schemaFor<JwtAuthArgs>().fields({ ...jwtAuthFields, serviceAccount: serviceAccountField }),
     appRole: appRoleSchema,
+};
+
+export const drillAuthSchema = schemaFor<BackupAuthArgs>().fields(drillMethods);
+export const authSchema = schemaFor<BackupAuthArgs>().fields({
+    ...drillMethods,
     kubernetes: schemaFor<BackupKubernetesAuthArgs>().fields({
         mount: authMountField("kubernetes"),
         role: vaultRoleField,
         audience: jwtAuthFields.audience,
         serviceAccount: serviceAccountField,
     }),
-};
-
-export const authSchema = schemaFor<BackupAuthArgs>().fields(methods);
+});
 
 /** Returns the save job's service account. A JWT role only chooses an existing one: it may be another workload's role. */
 export function resolveSaveAccount(

@@ -8,7 +8,7 @@ import { schemaFor } from "../../../shared/arguments/schema";
 import { S3_URL_HINT, S3_URL_PATTERN } from "../../s3-downloads";
 import type { DrillArgs, DrillSealArgs, DrillSealPluginArgs } from "../args";
 import { scheduleField, timeoutField } from "../schedules";
-import { authSchema } from "./auth-schema";
+import { drillAuthSchema } from "./auth-schema";
 import { findSealPluginProblem } from "./drill-server";
 import { parseMebibytes } from "./resources";
 import { spellArgument } from "../../../../provider/shared/text/naming";
@@ -69,7 +69,7 @@ export const drillSchema = schemaFor<DrillArgs>()
         isolated: z.boolean().default(false),
         sealPlugin: sealPluginSchema,
         image: imageField,
-        auth: authSchema,
+        auth: drillAuthSchema,
         seal: schemaFor<DrillSealArgs>().fields({
             kmsKeyArn: textField(
                 KMS_KEY_ARN,

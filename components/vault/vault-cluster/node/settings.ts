@@ -2,18 +2,18 @@
 
 /** OpenBao's AWS KMS plugin: its path on the machine image or its https:// or s3:// URL, and the program's SHA-256. */
 export type SealPlugin =
-    | { readonly path: string; readonly sha256: string }
+    | { readonly path: string; readonly sha256: string } // @omissible
     | { readonly url: string; readonly sha256: string };
 
 interface BinaryDetails {
-    readonly version?: string;
+    readonly version?: string; // @omissible
     /**
      * OpenBao's AWS KMS plugin, with the SHA-256 of the binary itself, even if `path` or `url` is the published
      * .tar.gz. Required from OpenBao 2.7 on. Default: the server's built-in seal.
      *
      * @remedy Give the plugin as { path, sha256 } on the image, or { url, sha256 }.
      */
-    readonly sealPlugin?: SealPlugin;
+    readonly sealPlugin?: SealPlugin; // @omissible
 }
 
 /** A node's settings, written to `/etc/portcullis/node.json` on every node. They contain no secret. */
@@ -25,8 +25,8 @@ export interface NodeSettings {
      * then the archive's.
      */
     readonly binary:
-        | ({ readonly path: string } & BinaryDetails)
-        | ({ readonly url: string; readonly sha256: string } & BinaryDetails);
+        | ({ readonly path: string } & BinaryDetails) // @omissible
+        | ({ readonly url: string; readonly sha256: string } & BinaryDetails); // @omissible
     /** The Auto Scaling group's name, and the value of the tag by which nodes find one another. */
     readonly clusterName: string;
     readonly nodes: 1 | 3 | 5 | 7;

@@ -4,7 +4,6 @@ import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
-import { findOmitter } from "../../../../components/shared/arguments/no-value";
 import { isObject } from "../../../../components/shared/arguments/type-guards";
 import { simulate, type Run, type State } from "../../../support/shared/ordinary/simulate";
 import {
@@ -26,6 +25,7 @@ import {
     findSkippedWork,
     findSpread,
 } from "../../../support/shared/ordinary/rules";
+import { findFile, LISTS } from "../../../support/shared/components/argument-lists";
 import { findSample } from "../../../support/shared/ordinary/samples";
 import { SEED } from "../../../support/shared/seed";
 import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
@@ -63,8 +63,13 @@ afterAll(() => void jest.restoreAllMocks());
 
 const TIMEOUT_MS = 300_000;
 
-/** CI tries a fifth of the arguments, each with all its parts, and the rehearsal all. */
+/**
+ * CI tries a fifth of the arguments, each with all its parts, and the rehearsal all. PORTCULLIS_ARGUMENTS chooses them,
+ * such as "VaultBackup" or "VaultBackup.pod,VaultBackup.drill".
+ */
 function isDrawn(key: string): boolean {
+    const chosen = process.env.PORTCULLIS_ARGUMENTS;
+    if (chosen !== undefined) return chosen.split(",").some((name) => `.${key}.`.includes(`.${name}.`));
     return (
         process.env.PORTCULLIS_ALL_ARGUMENTS === "1" ||
         hash("sha256", `${SEED} ${key}`, "buffer").readUInt8() % 5 === 0
@@ -76,6 +81,7 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         Object.keys(table).some((pattern) => new RegExp(pattern).test(`${kind}.${key}`));
     const isUntried = (key: string): boolean =>
         key.split(".").some((_, index, all) => matches(UNTRIED, all.slice(0, index + 1).join(".")));
+    const locate = (key: string): string => `${key} in ${findFile(LISTS[kind], key)}`;
     const subject = (): Subject => subjects[kind] ?? assert.fail(`${kind} needs programs.`);
 
     function run(
@@ -145,7 +151,7 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         const faults: string[] = [];
         for (const position of among) {
             const found = await find(position, (await deploy(position.program)).state);
-            faults.push(...new Set(found.map((fault) => `${position.key}: ${fault}`)));
+            faults.push(...new Set(found.map((fault) => `${locate(position.key)}: ${fault}`)));
         }
         expect(faults).toEqual([]);
     }
@@ -154,7 +160,11 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
         "has a valid program for each argument",
         () => {
             expect(
-                [...refusals].filter(([key]) => !positions.has(key)).map((entry) => entry.join(": ")),
+                [...refusals]
+                    .filter(([key]) => !positions.has(key))
+                    .map(
+                        ([key, refusal]) => `${locate(key)}: give it a valid value with @sample. ${refusal}`,
+                    ),
             ).toEqual([]);
         },
         TIMEOUT_MS,
@@ -208,8 +218,10 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                 const args = withOutput(position, undefined);
                 if (matches(NO_VALUE_ALLOWED, position.key)) return findDifferences(position);
                 const { key, described } = position;
-                if (!key.endsWith("*") && findOmitter(`${kind}.${key}`, described) === "component")
-                    return findDifferences(optional.get(key) ?? position);
+                if (described.omissible === true)
+                    return (await findDifferences(optional.get(key) ?? position)).map(
+                        (fault) => `${fault} Mend the component, or remove @omissible or @neutral.`,
+                    );
                 // Under Pulumi's usual mocks, a late refusal would only reject outputs.
                 const { refusal = "accepted" } = await run(EMPTY, args, { isMocked: false });
                 const isNamed = refusal

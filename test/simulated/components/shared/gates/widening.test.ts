@@ -1,4 +1,5 @@
 /** Every argument of every component either cannot widen access, or the comment on a pull request shows that it does. */
+import assert from "node:assert/strict";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { Role } from "@pulumi/aws/iam/role";
 import { secret } from "@pulumi/pulumi";
@@ -6,7 +7,7 @@ import { ARGUMENTS } from "../../../../../generated/component-arguments";
 import { deploy } from "../../../../../sdk/testing";
 import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-keys";
 import { readPgpName } from "../../../../../provider/vault/initialization/pgp";
-import { expandPaths, listArgumentPaths } from "./argument-paths";
+import { findGainFaults, LISTS } from "../../../../support/shared/components/argument-lists";
 import { AWS_SWEEPS } from "../widening/aws";
 import { RENAMED, rewriteArguments } from "../widening/equivalents";
 import { KUBERNETES_SWEEPS } from "../widening/kubernetes";
@@ -49,7 +50,7 @@ test("every component and every gate is swept", () => {
     expect(Object.keys(SWEEPS).sort()).toEqual([...new Set([...Object.keys(ARGUMENTS), ...KINDS])].sort());
 });
 
-describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, passes, cannot }) => {
+describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, passes }) => {
     const toProgram =
         (changes: Changes, isRewritten = false, more = {}) =>
         () => {
@@ -63,11 +64,8 @@ describe.each(Object.entries(SWEEPS))("%s", (kind, { base, options, widens, pass
         };
 
     test("has each argument accounted for, once", () => {
-        const all = listArgumentPaths(kind);
-        const named = expandPaths(Object.keys({ ...widens, ...passes, ...cannot }).join(" "));
-        const listBelow = (path: string) =>
-            all.filter((each) => each.startsWith(path.slice(0, -2)) && !named.includes(each));
-        expect(named.flatMap((path) => (path.endsWith(".**") ? listBelow(path) : path)).sort()).toEqual(all);
+        const lists = LISTS[kind] ?? assert.fail(`${kind} is not described: run \`npm run reference\``);
+        expect(findGainFaults(lists, Object.keys(widens), Object.keys(passes ?? {}))).toEqual([]);
     });
 
     for (const [paths, [before, after, shown]] of Object.entries(widens))

@@ -1,4 +1,4 @@
-/** How each argument of the components for AWS sign-in, SSH and CloudHSM can widen access. */
+/** How the arguments of the components for AWS sign-in, SSH and CloudHSM can widen access. */
 import { secret } from "@pulumi/pulumi";
 import { ceremony } from "../../../../unit/components/cloudhsm/hsm-cluster/fixture";
 import {
@@ -11,7 +11,7 @@ import {
     ROLES,
     withDeployRole,
 } from "../../../../support/shared/components/gate-arguments";
-import { CHECK, type Sweep, type Widening } from "./sweep";
+import type { Sweep, Widening } from "./sweep";
 
 const BOUNDARY = "arn:aws:iam::123456789012:policy/limit";
 export const BOUNDARY_DROPPED: Widening = [{ permissionsBoundary: BOUNDARY }, {}, "policy/limit"];
@@ -135,21 +135,6 @@ const FederatedCredentials: Sweep = {
         ],
         "guard.targets": [guard(["break-glass"]), {}, "drops 123456789012"],
     },
-    cannot: {
-        ...CHECK,
-        "saml.name roles.*.path": "A change is refused.",
-        "{saml,oidc}.{adoptArn,existingArn} roles.*.adopt":
-            "The entries are those of the real object: federated-credentials/adoption.test.ts.",
-        "roles.*.description deletionProtection": "No policy reads them.",
-    },
-};
-
-const SSH = {
-    ...CHECK,
-    "maxAbsent reconcileEvery": "They decide how workers that were away catch up, and move no key's end.",
-    "address vpc.{subnetIds,securityGroupIds} assumeReachable":
-        "They decide how the function reaches the workers.",
-    "logRetentionDays deletionProtection tags": "No policy of the component reads them.",
 };
 
 const OTHER_WORKERS: Record<string, Widening> = {
@@ -171,12 +156,6 @@ const SshKeyRotation: Sweep = {
         keyOptions: [{}, { keyOptions: "restrict,pty,agent-forwarding" }, "adds agent-forwarding"],
         permissionsBoundary: BOUNDARY_DROPPED,
     },
-    cannot: {
-        ...SSH,
-        "window rotateImmediately": "No key is in use for longer than the schedule allows.",
-        "keyType kmsKeyArn": "The same roles may read the secret.",
-        "alarms.{topicArn,trailLogGroup}": "Alarms only report.",
-    },
 };
 
 const SshCertificates: Sweep = {
@@ -196,7 +175,6 @@ const SshCertificates: Sweep = {
         command: [{ command: "/bin/backup" }, { command: "/bin/sh" }, "to /bin/sh"],
         permissionsBoundary: BOUNDARY_DROPPED,
     },
-    cannot: { ...SSH, "vault.mounts": "A change is refused." },
 };
 
 let signing: ReturnType<typeof ceremony> | undefined;
@@ -221,12 +199,6 @@ const HsmCluster: Sweep = {
             "AWS KMS: may use the HSMs",
         ],
     },
-    cannot: {
-        ...CHECK,
-        "subnetIds hsmCount signed.{cluster,authority} activated":
-            "The same clients reach the HSMs, and sign in as the same users.",
-        "customKeyStore.name backupRetentionDays deletionProtection tags": "No rule reads them.",
-    },
 };
 
 const approvers = (count: number) =>
@@ -246,7 +218,6 @@ const QuorumPolicy: Sweep = {
         requesterMayApprove: [{ requesterMayApprove: false }, {}, "may approve their own operation"],
         cluster: [{}, unprotected({ cluster: "cluster-abcdefg2345" }), "alice"],
     },
-    cannot: CHECK,
 };
 
 export const AWS_SWEEPS = { FederatedCredentials, SshKeyRotation, SshCertificates, HsmCluster, QuorumPolicy };

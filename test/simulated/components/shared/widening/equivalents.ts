@@ -4,7 +4,7 @@ import { readField } from "../../../../../components/shared/access/gains";
 import type { ValueSpec } from "../../../../../components/shared/arguments/description";
 import { isDeferred, isObject } from "../../../../../components/shared/arguments/type-guards";
 import { ARGUMENTS } from "../../../../../generated/component-arguments";
-import { expandPaths } from "../gates/argument-paths";
+import { expandPaths, LISTS } from "../../../../support/shared/components/argument-lists";
 
 type Edit = (value: unknown, label: string, owner: unknown) => unknown;
 
@@ -32,17 +32,6 @@ const DEFAULTS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
     GatewayTls: { "listeners.*.allowedRoutes": "Same" },
 };
 
-/** The maps whose keys are only labels. The key of a role or an issuer names the service's object. */
-const LABELS: Readonly<Record<string, string>> = {
-    VaultAccess: "workloads groups",
-    VaultCluster: "{clients,telemetry}.securityGroups",
-    FederatedCredentials: "guard.targets",
-    SshKeyRotation: "readers",
-    SshCertificates: "callers",
-    HsmCluster: "clientSecurityGroupIds",
-    GatewayTls: "certificates",
-};
-
 /** Spells the defaults out, renames every label, and gives an output wherever one is accepted. */
 export function rewriteArguments(kind: string, args: object): object {
     const edits = [
@@ -51,7 +40,7 @@ export function rewriteArguments(kind: string, args: object): object {
             (value, label, owner) =>
                 value ?? (typeof given === "function" ? (given as Edit)(value, label, owner) : given),
         ]),
-        [LABELS[kind] ?? "", (map) => (isObject(map) ? renameKeys(map) : map)],
+        [LISTS[kind]?.labels.join(" ") ?? "", (map) => (isObject(map) ? renameKeys(map) : map)],
         // Its items may be labels.
         ["protect", (items) => items && []],
         [kind === "GatewayTls" ? "listeners.*.name" : "", (name) => `${String(name)}-new`],

@@ -1,4 +1,4 @@
-/** How each argument of the components for Kubernetes and for the offline CAs can widen access. */
+/** How the arguments of the components for Kubernetes and for the offline CAs can widen access. */
 import { ACME, acme, IRSA, VAULT, vault } from "../../../../support/kubernetes/issuer-arguments";
 import { certificate, LEAST, one } from "../../../../support/kubernetes/gateway-arguments";
 import { SERVER_NAMES } from "../../../../support/pki/tiers";
@@ -14,7 +14,6 @@ import { BOUNDARY_DROPPED } from "./aws";
 import { offline } from "./offline-files";
 import type { Sweep, Widening } from "./sweep";
 
-const ALERTS = { "alerts.**": "They only report." };
 const BOUNDARY = "arn:aws:iam::123456789012:policy/limit";
 const OTHER_PROVIDER = PROVIDER.replace("ABC", "XYZ");
 const OTHER_KEY = "arn:aws:kms:eu-central-1:210987654321:key/99999999-2222-3333-4444-555555555555";
@@ -85,21 +84,6 @@ const VaultBackup: Sweep = {
         "drill.image": [{}, drill({}), "use the seal key"],
         "drill.seal.kmsKeyArn": [drill({}), drill({ seal: { kmsKeyArn: OTHER_KEY } }), OTHER_KEY],
         "drill.egressCidrs": [drill({ egressCidrs: ["10.0.0.0/24"] }), drill({}), "adds 0.0.0.0/0"],
-    },
-    cannot: {
-        ...ALERTS,
-        "auth.** drill.auth.** existingBucket.{secretName,accessKeyIdKey,secretAccessKeyKey}":
-            "They choose among credentials that Vault or the store has granted elsewhere.",
-        "vault.** existingBucket.caBundle": "They say which server a job calls, and how it verifies that.",
-        "clusterName prefix region drill.source":
-            "The same accounts have the same rights to the backup's own snapshots.",
-        createServiceAccount: "The role trusts the account's name, whoever creates it.",
-        "image pod.** drill.sealPlugin.** drill.{memory,storage,isolated}":
-            "They decide what the jobs run, and where.",
-        "schedule timeout retention.** noncurrentDays copyTo.{keepLast,schedule,noncurrentDays} drill.{schedule,timeout}":
-            "They decide when jobs run, and what is kept.",
-        "pushMetrics alarms.topicArn tags": "They only report or describe.",
-        "deletionProtection adopt allowLockout": "They only decide what is refused or imported.",
     },
 };
 
@@ -177,21 +161,6 @@ const CertIssuers: Sweep = {
         "vault.*.vaultNamespace": [vault({}), vault({ vaultNamespace: "team" }), "to team"],
         "vault.*.auth.jwt.vaultNamespace": [login(), login("team"), "to team"],
     },
-    cannot: {
-        deletionProtection: "It only decides what is refused.",
-        allowLockout: "It only decides what is refused.",
-        ...ALERTS,
-        "vault.*.auth.** vault.*.createServiceAccount letsEncrypt.createServiceAccount":
-            "Vault and IAM decide who may sign in, and an issuer only ever calls its `path`.",
-        "vault.*.{caBundle,serverName} vault.*.caBundleSecretRef.** letsEncrypt.caBundle":
-            "They say how cert-manager verifies the server.",
-        "vault.*.limits.** vault.*.certificateDefaults.** letsEncrypt.leafLifetime":
-            "They describe the CA to GatewayTls, which shows a longer validity.",
-        "certManager.{version,repository,retainRelease} enableGatewayApi enableListenerSets":
-            "They decide what is installed. The same namespaces can use the same issuers.",
-        "letsEncrypt.{email,region} waitForReady readyTimeout tags":
-            "No issuer or policy allows more with them.",
-    },
 };
 
 const INTERNAL = { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" };
@@ -239,17 +208,6 @@ const GatewayTls: Sweep = {
             "to dmz",
         ],
     },
-    cannot: {
-        deletionProtection: "It only decides what is refused.",
-        ...ALERTS,
-        "namespace gatewayName listeners.** routes.** secretPerListener":
-            "They are an application's ordinary changes: what it serves, and under which name.",
-        "issuer.** certificates.**":
-            "The issuer decides what it signs. Another CA for a host gets a warning.",
-        "addresses.** infrastructure.labels infrastructure.parametersRef.** labels":
-            "Only the Gateway's controller knows what they mean.",
-        "waitForReady readyTimeout": "They only decide what a deployment waits for.",
-    },
 };
 
 const TrustBundle: Sweep = {
@@ -259,11 +217,6 @@ const TrustBundle: Sweep = {
         includePublicRoots: [{}, { includePublicRoots: true }, "every public CA"],
         namespaces: [{ namespaces: ["shop"] }, {}, "now allows any"],
         namespaceLabels: [{ namespaceLabels: { team: "shop" } }, {}, "drops team=shop"],
-    },
-    cannot: {
-        deletionProtection: "It only decides what is refused.",
-        allowLockout: "It only decides what is refused.",
-        "configMapName key pkcs12Key": "The same roots reach the same namespaces.",
     },
 };
 
@@ -310,25 +263,11 @@ const OfflineAuthority: Sweep = {
             "now allows any",
         ],
     },
-    cannot: {
-        deletionProtection: "It only decides what is refused.",
-        "intermediate.** server.** organization country": "They only change a CSR, or where its key is.",
-        "signed.{intermediate,server}":
-            "A certificate is valid once it is signed, whether or not the stack has it.",
-        "revocation.{url,bucketName,region,adopt}": "They say where the CRLs are, which hold no secret.",
-        "keepSigned allowOutage inUse": "They only decide what is refused or printed.",
-    },
 };
 
 const VaultMonitoring: Sweep = {
     base: () => ({}),
     widens: {},
-    cannot: {
-        deletionProtection: "It only decides what is refused.",
-        ...ALERTS,
-        "namespace clusterName selector nodes certificates revocationLists secretIds dashboardLabels":
-            "The component only declares alerts and a dashboard.",
-    },
 };
 
 export const KUBERNETES_SWEEPS: Readonly<Record<string, Sweep>> = {

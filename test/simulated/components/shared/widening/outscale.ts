@@ -1,4 +1,4 @@
-/** How each argument of AccountMfa can widen access. */
+/** How the arguments of AccountMfa can widen access. */
 import { getOwnKey } from "../../outscale/account-mfa/production-fixture";
 import { EC } from "../../../../support/outscale/account-program";
 import { currentAuthority } from "../../../../support/pki/certificates";
@@ -131,21 +131,6 @@ export const OUTSCALE_SWEEPS: Readonly<Record<string, Sweep>> = {
                 { trustedSession: { maxAccessKeyExpiration: "90d" } },
                 "without a certificate, for calls that do not manage access",
             ],
-        },
-        cannot: {
-            "authority.{commonName,organization,keyAlgorithm} clients.*.keyAlgorithm":
-                "A key that the component generates stays in the stack.",
-            "authority.issuer": "It chooses among the CAs that are accepted already.",
-            "authority.renewBefore clients.*.renewBefore": "No certificate lasts longer than its `validity`.",
-            "rules.*.description accessKeys.*.tag": "They are labels.",
-            "trustedSession.remove": "It only deletes keys, and a deleted key does not return.",
-            "expiringKeys.**": "Keys only end sooner. When it goes, their dates stay.",
-            secureMode: "Its rows come from the live account's keys: outscale/mfa/secure-mode.test.ts.",
-            "defaultRule.**": "It finds a rule. Only `keepDefaultRule` brings a deleted one back.",
-            knownRules: "It keeps rules that are on the account already.",
-            "protect.** inUse allowLockout deletionProtection": "They only decide what is refused.",
-            operator: "It chooses which admitted certificate Pulumi presents.",
-            "profiles.** bundles.**": "They write credentials that exist, for whoever deploys.",
         },
     },
 };

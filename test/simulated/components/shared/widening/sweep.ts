@@ -10,7 +10,7 @@ export type Widening = readonly [before: Changes, after: Changes, shown: string]
 
 /**
  * Each key has paths of arguments, separated by spaces. `a.{b,c}` stands for `a.b a.c`, and `*` for a label. A path
- * that ends in `.**` has all arguments below it that no other key names.
+ * that ends in `.**` has all arguments below it that no other key names. Every other argument has the tag `@noGain`.
  */
 export interface Sweep {
     readonly base: () => object;
@@ -19,11 +19,7 @@ export interface Sweep {
     readonly widens: Readonly<Record<string, Widening>>;
     /** The arguments that are only passed on, with the component in whose sweep they are. */
     readonly passes?: Readonly<Record<string, string>>;
-    /** The other arguments, with the reason. */
-    readonly cannot: Readonly<Record<string, string>>;
 }
-
-export const CHECK = { "protect allowLockout": "They only decide what is refused." };
 
 /** Returns the heading of the comment on a mocked preview, and the `+` rows and warnings that it shows unfolded. */
 export function commentOn({ messages, warnings }: Pick<Preview, "messages" | "warnings">) {

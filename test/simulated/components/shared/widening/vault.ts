@@ -1,4 +1,4 @@
-/** How each argument of the components that deploy and configure Vault can widen access. */
+/** How the arguments of the components that deploy and configure Vault can widen access. */
 import { programs } from "../../../../unit/components/shared/programs";
 import { HOLDER_A, HOLDER_B, HOLDER_C, RSA } from "../../../../support/pki/pgp-keys";
 import {
@@ -10,7 +10,7 @@ import {
     withWorkloads,
 } from "../../../../support/shared/components/gate-arguments";
 import { BOUNDARY_DROPPED } from "./aws";
-import { CHECK, type Sweep, type Widening } from "./sweep";
+import type { Sweep, Widening } from "./sweep";
 
 const seal = (recoveryAccounts: string[]) => ({
     seal: { replicaRegions: ["eu-central-1"], recoveryAccounts },
@@ -53,18 +53,6 @@ const VaultCluster: Sweep = {
         "seal.recoveryAccounts": [{}, seal(["210987654321"]), "210987654321: may use the seal key"],
         permissionsBoundary: BOUNDARY_DROPPED,
     },
-    cannot: {
-        ...CHECK,
-        "mode product clusterName seal.kmsKeyArn": "A change is refused, or makes a new cluster.",
-        "adopt adoptKeyArn": "The entries are those of the real cluster: vault-cluster/adoption.test.ts.",
-        "serverName privateZoneId tls.{certificate,privateKey} ui":
-            "The same clients reach the same API, and sign in as before.",
-        "seal.replicaRegions": "A replica has the policy of its key.",
-        "nodes vpcId subnetIds subnets.** instanceTypes onDemandBase volumeSize volumeKeyArn binary.** image.** upgrades.** autopilot.**":
-            "They decide what the nodes run, and where.",
-        "audit.** alarms.topicArn assumeReachable deletionProtection tags":
-            "No rule or policy of the component reads them.",
-    },
 };
 
 const holders = (keys = [HOLDER_A, HOLDER_B, HOLDER_C], more = {}) => ({
@@ -87,14 +75,6 @@ const VaultInitialization: Sweep = {
         ],
         "pgpKeys recoveryShares": [holders(), holders(FOUR), RSA.fingerprint],
         recoveryThreshold: [holders(FOUR), holders(FOUR, { recoveryThreshold: 2 }), "any 2 holders"],
-    },
-    cannot: {
-        ...CHECK,
-        "secretsManager development": "A change is refused.",
-        shareGeneration: "The same holders get new shares, and the old ones end.",
-        "address serverName caCertificatePem": "They decide how Pulumi reaches the cluster.",
-        adopt: "It only counts in a first deployment.",
-        "product nodes owner autopilot auditDevices": "No role or policy reads them.",
     },
 };
 
@@ -129,19 +109,6 @@ const VaultPki: Sweep = {
         allowClientAuth: [{}, { allowClientAuth: true }, "can sign in as TLS clients"],
         allowWildcards: [{}, { allowWildcards: true }, "wildcard certificates"],
         allowBareDomains: [{}, { allowBareDomains: true }, "the domains themselves"],
-    },
-    cannot: {
-        ...CHECK,
-        "reservedNames allowImpersonationOf": "They only decide which `domains` are refused.",
-        "{certManager,snapshot,drill}.secretIdGeneration":
-            "The same client gets the next secret id. A warning names the old one.",
-        "workloads.**": "They only admit anybody through the roles of VaultAccess, whose entries they are.",
-        "mount role snapshot.canaryMount": "The same roles have the same rights at another path.",
-        "leafKeyType address revocationUrl commonName organization country":
-            "The same clients get certificates for the same names.",
-        "keyAlgorithm generation signed.** keepSigned": "They replace the issuer, under the same role.",
-        "adopt enableAuthMount": "The entries are those of the real roles: vault-pki/existing.test.ts.",
-        "keepOnDestroy deletionProtection": "They only decide what `destroy` does.",
     },
 };
 
@@ -235,12 +202,6 @@ const VaultAccess: Sweep = {
             "no longer only node a",
         ],
     },
-    cannot: {
-        ...CHECK,
-        "address oidc.{clientSecret,scopes}": "The roles require the same claims.",
-        adopt: "The entries are those of the real roles: vault-access/takeover.test.ts.",
-        deletionProtection: "It only decides what `destroy` does.",
-    },
 };
 
 /** production-vault.test.ts widens one argument of each part. */
@@ -253,10 +214,6 @@ const ProductionVault: Sweep = {
         "initialization.** administrators.** shareHolders address": "VaultInitialization",
         "issuer.** domains allowImpersonationOf": "VaultPki",
         "access.**": "VaultAccess",
-    },
-    cannot: {
-        folder: "Its files are arguments of the parts, which compare their contents.",
-        "rebuild deletionProtection": "They decide what is adopted, and what `destroy` does.",
     },
 };
 
@@ -273,7 +230,6 @@ const DevelopmentVault: Sweep = {
         address: "VaultInitialization",
         allowImpersonationOf: "VaultPki",
     },
-    cannot: { folder: "It is where the administrator's files are written." },
 };
 
 export const VAULT_SWEEPS = {

@@ -1,48 +1,13 @@
-/** Tests that every optional argument is classified for an output without a value, and deploys some such programs. */
-import { readFileSync } from "node:fs";
+/** Deploys programs in which outputs without a value take the place of omissible arguments. */
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
-import type { ValueSpec } from "../../../../../components/shared/arguments/description";
-import { findOmitter } from "../../../../../components/shared/arguments/no-value";
-import { ARGUMENTS } from "../../../../../generated/component-arguments";
-import { RESOURCE_TYPES, type TypeDeclaration } from "../../../../../provider/catalogue";
 import { AccountMfa, pki } from "../../../../../sdk";
 import { GatewayTls, VaultMonitoring } from "../../../../../sdk/kubernetes";
 import { deploy } from "../../../../../sdk/testing";
 import { LEAST } from "../../../../support/kubernetes/gateway-arguments";
 import { useQuietConsole } from "../../vault/scripted-providers";
-import { OMISSIBLE } from "./omissible";
-
-const listClassified = (type: string): string[] => (OMISSIBLE[type]?.split(/\s+/) ?? []).sort();
-
-function listOmissible(key: string, { each, of = {} }: ValueSpec): string[] {
-    if (each !== undefined) return listOmissible(`${key}.*`, each);
-    return Object.entries(of).flatMap(([name, part]) => {
-        const isOmissible = findOmitter(`${key}.${name}`, part) !== "nobody";
-        return [...(isOmissible ? [`${key}.${name}`] : []), ...listOmissible(`${key}.${name}`, part)];
-    });
-}
 
 useQuietConsole();
-
-test.each(Object.entries(ARGUMENTS))("each optional argument of %s is a limit or omissible", (kind, of) => {
-    expect(listOmissible(kind, { of }).sort()).toEqual(listClassified(kind).map((path) => `${kind}.${path}`));
-});
-
-const { resources } = JSON.parse(readFileSync("generated/schema.json", "utf8")) as {
-    resources: Record<string, { inputProperties?: object; requiredInputs?: string[] }>;
-};
-
-test.each(Object.entries<TypeDeclaration>(RESOURCE_TYPES))(
-    "each optional input of %s is a limit or omissible",
-    (token, { limits = [] }) => {
-        const { inputProperties = {}, requiredInputs = [] } = resources[`portcullis:${token}`] ?? {};
-        const others = Object.keys(inputProperties).filter(
-            (name) => ![...requiredInputs, ...limits].includes(name),
-        );
-        expect(others.sort()).toEqual(listClassified(token));
-    },
-);
 
 test.each<[string, (none: never) => unknown]>([
     [

@@ -14,7 +14,6 @@ const EXCEPTIONS = [
     // Lists of names, separated by spaces.
     "components/aws/federated-credentials/adoption/look-up.ts",
     "components/shared/grants/grant-values.ts",
-    "components/shared/arguments/no-value.ts",
     "components/aws/look-up-grants.ts",
     "components/shared/grants/writes.ts",
     "provider/shared/access/record.ts",
