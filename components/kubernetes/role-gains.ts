@@ -5,10 +5,6 @@ import { BOUNDARY, type ReadChild, type Setting } from "../shared/access/gains";
 import type { ReadValue } from "../shared/access/setting-values";
 import type { PolicyDocument } from "../shared/aws/policies";
 
-export interface WorkloadRole {
-    readonly trustPolicy: pulumi.Output<PolicyDocument>;
-}
-
 /** Names each service account of a trust policy, with its cluster. */
 const readAccounts: ReadValue = (policy) => ({
     value: listClauses(policy).map(({ principal, conditions }) => {
@@ -20,7 +16,7 @@ const readAccounts: ReadValue = (policy) => ({
 
 export function compareRole(
     read: ReadChild,
-    { trustPolicy }: WorkloadRole,
+    trustPolicy: pulumi.Output<PolicyDocument>,
     boundary: pulumi.Input<string> | undefined,
     [suffix, argument, may]: readonly [suffix: string, argument: string, may: string],
 ): Setting[] {

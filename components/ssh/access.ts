@@ -9,7 +9,7 @@ import { UNKNOWN, type Planned } from "../../provider/engine/resource";
 import { readCondition, type Condition, type Entry, type Gate } from "../../provider/shared/access/gate";
 import { tryParseJson } from "../../provider/shared/json";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import type { DeployedChild } from "../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../shared/state/find-deployment";
 import type { ArnScope } from "../shared/aws/policies";
 import { nameArgument, quoteArgument } from "../../provider/shared/text/naming";
 
@@ -127,7 +127,7 @@ export function parseJsonOutput<Schema extends z.ZodType>(
 
 /** Reads the roles from the deployed policies whose names start with `prefix`, which the label follows. */
 export function readDeployedRoles(children: readonly DeployedChild[], prefix: string): Roles {
-    const tableArn = children.find(({ suffix }) => suffix === "workers")?.outputs.arn;
+    const tableArn = findOutputs(children, "workers")?.arn;
     const [, partition = "", , , account = ""] = String(tableArn).split(":");
     const roles = children.flatMap(({ suffix, outputs: { role, policy } }) => {
         // A policy that the program has added does not name the table.

@@ -5,18 +5,13 @@ import { valueIfKnown } from "../shared/arguments/plain-values";
 import { NetworkReader } from "../shared/aws/vpc-lookups";
 import { listRouteWarnings } from "../shared/aws/vpc-routes";
 import { warn } from "../shared/pulumi/warn";
-import type { Aws } from "./packaged-function";
-
-interface NetworkArgs {
-    readonly vpc?: { readonly subnetIds: pulumi.Input<pulumi.Input<string>[]> } | undefined;
-    readonly assumeReachable: readonly string[];
-}
+import type { SshContext } from "./context";
 
 /** @param keyServices where the function's key is, if it has one on AWS */
 export async function checkFunctionNetwork(
-    aws: Aws,
+    aws: SshContext["aws"],
     parent: pulumi.Resource,
-    { vpc, assumeReachable }: NetworkArgs,
+    { vpc, assumeReachable }: SshContext["args"] & { readonly assumeReachable: readonly string[] },
     keyServices: readonly string[],
 ): Promise<void> {
     if (vpc === undefined || !canRunProviders()) return;

@@ -3,28 +3,23 @@ import type { Role } from "@pulumi/aws/iam/role";
 import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import * as pulumi from "@pulumi/pulumi";
 import { buildInstanceEventPattern } from "../../workloads/ssh/workers/instance-events";
-import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import { listDependencies, type Children } from "../shared/pulumi/chain";
-import type { ComponentContext } from "../shared/children/context";
 import { createRolePolicy } from "../shared/aws/role";
 import { buildQueuePolicy, buildReceivePolicy } from "./function-policies";
-import type { Aws } from "./packaged-function";
+import type { SshContext } from "./context";
 
-interface Subscriber {
-    readonly lambda: LambdaFunction;
-    readonly role: Role;
-    readonly tag: Promise<WorkerTag>;
-    /** Invocations start after these resources are created, and stop before they are deleted. */
-    readonly after: Children;
-}
-
-/** Returns the event target and the event source mapping. Depending on them covers every resource created here. */
+/**
+ * Returns the event target and the event source mapping. Depending on them covers every resource created here.
+ * @param after invocations start after these resources are created, and stop before they are deleted
+ */
 export function subscribeToInstances(
-    aws: Aws,
-    { name: componentName, parent, tags }: ComponentContext,
-    { lambda, role, tag, after }: Subscriber,
-): readonly pulumi.Resource[] {
-    const name = `${componentName}-instances`;
+    context: SshContext,
+    lambda: LambdaFunction,
+    role: Role,
+    after: Children,
+) {
+    const { aws, parent, tags, tag } = context;
+    const name = `${context.name}-instances`;
     const rule = new (aws("cloudwatch/eventRule").EventRule)(
         name,
         {

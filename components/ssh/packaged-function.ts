@@ -3,24 +3,17 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import type { LogGroup } from "@pulumi/aws/cloudwatch/logGroup";
 import type { Table } from "@pulumi/aws/dynamodb/table";
-import type { Role } from "@pulumi/aws/iam/role";
 import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
-import type { Queue } from "@pulumi/aws/sqs/queue";
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../provider/shared/errors";
-import { isAwsVersionAtLeast, type createAwsLoader } from "../shared/pulumi/aws";
+import { isAwsVersionAtLeast } from "../shared/pulumi/aws";
 import { buildNetworkDenyPolicy, buildRuntimePolicy, buildLambdaTrustPolicy } from "./function-policies";
 import type { PolicyDocument } from "../shared/aws/policies";
 import { listDependencies, type Children } from "../shared/pulumi/chain";
 import { GrantOrder } from "../shared/children/completion";
-import type { InputGate } from "../shared/pulumi/guard";
 import { createRole, createRolePolicy } from "../shared/aws/role";
-import type { ComponentContext, DeployedContext } from "../shared/children/context";
-
-/** A function that loads a module of @pulumi/aws on demand, such as `aws("iam/role")`. */
-export type Aws = ReturnType<typeof createAwsLoader>;
+import type { SshContext } from "./context";
 
 /** The longest retention that SQS allows. */
 const QUEUE_RETENTION_SECONDS = 1_209_600;
@@ -30,24 +23,14 @@ const MAX_TARGET_ID_LENGTH = 64;
 /** Pulumi's auto-naming appends a random suffix of this length. */
 const AUTO_NAME_SUFFIX_LENGTH = 8;
 
-export interface FunctionPrerequisites {
-    readonly role: Role;
-    readonly logGroup: LogGroup;
-    readonly queue: Queue;
-}
+export type FunctionPrerequisites = ReturnType<typeof createFunctionPrerequisites>;
 
 /** Creates the role, log group and dead-letter queue that a function needs before it can be created. */
-export function createFunctionPrerequisites(
-    aws: Aws,
-    context: Omit<ComponentContext, "protection">,
-    logRetentionDays: number,
-    permissionsBoundary: pulumi.Input<string> | undefined,
-): FunctionPrerequisites {
-    const { name, parent, tags } = context;
-    const role = createRole(aws, context, "role", {
-        trustPolicy: buildLambdaTrustPolicy(),
-        permissionsBoundary,
-    });
+export function createFunctionPrerequisites(context: SshContext) {
+    const { aws, name, parent, tags } = context;
+    const { permissionsBoundary, logRetentionDays } = context.args;
+    const trustPolicy = buildLambdaTrustPolicy();
+    const role = createRole(aws, context, "role", { trustPolicy, permissionsBoundary });
     const logGroup = new (aws("cloudwatch/logGroup").LogGroup)(
         `${name}-log`,
         { retentionInDays: logRetentionDays, tags },
@@ -65,7 +48,7 @@ export function createFunctionPrerequisites(
  * Creates the DynamoDB table that records which SSH keys are on which workers (the managed machines). There is no other
  * copy of this information.
  */
-export function createWorkersTable(aws: Aws, { name, parent, tags, protection }: ComponentContext): Table {
+export function createWorkersTable({ aws, name, parent, tags, protection }: SshContext): Table {
     return new (aws("dynamodb/table").Table)(
         `${name}-workers`,
         {
@@ -82,13 +65,12 @@ export function createWorkersTable(aws: Aws, { name, parent, tags, protection }:
 
 /** Gives the policy to each of the roles in `callers` or `readers`, once the change has passed its checks. */
 export function grantToRoles(
-    aws: Aws,
-    context: ComponentContext & DeployedContext,
+    context: SshContext,
     kind: "caller" | "reader",
     roles: Readonly<Record<string, pulumi.Input<string>>>,
     policy: pulumi.Output<PolicyDocument>,
-    afterChecks: InputGate,
 ): pulumi.Resource[] {
+    const { aws, afterChecks } = context;
     const order = new GrantOrder(context);
     return Object.entries(roles).map(([label, role]) =>
         order.declare(`${kind}-${label}`, (opts) =>
@@ -98,38 +80,26 @@ export function grantToRoles(
 }
 
 export interface FunctionOptions {
-    /** The component's type, such as "SshCertificates". */
-    readonly component: string;
     readonly description: string;
     /** The file name of the bundle in `dist/workloads/ssh/functions`, such as "rotation.js". It exports `handler`. */
     readonly bundle: string;
-    /** The function's environment variables. */
-    readonly variables: Record<string, pulumi.Input<string>>;
-    /** The function's time limit in seconds. */
-    readonly timeout: number;
-    readonly memorySize: number;
-    readonly vpc: pulumi.Output<{ subnetIds: string[]; securityGroupIds: string[] }> | undefined;
+    /** The variable from which the function reads its settings, and those settings. */
+    readonly settings: readonly [variable: string, value: pulumi.Input<unknown>];
     /** The policies and other resources that must exist before the function. */
     readonly dependsOn: Children;
+    /** Whether it logs in to the workers, and so runs in `vpc`, and needs more time and memory. */
+    readonly reachesWorkers: boolean;
 }
 
-export interface PackagedFunction {
-    readonly lambda: LambdaFunction;
-    /**
-     * The policies that only exist if the function runs in a VPC. Removing `vpc` must delete them, so they cannot have
-     * Pulumi's `protect`.
-     */
-    readonly networkPolicies: readonly pulumi.Resource[];
-}
-
+/** Also returns the policies that only exist in a VPC. Removing `vpc` must delete them, so they cannot have `protect`. */
 export function createPackagedFunction(
-    aws: Aws,
-    context: Omit<ComponentContext, "protection">,
+    context: SshContext,
     { role, logGroup, queue }: FunctionPrerequisites,
     options: FunctionOptions,
-): PackagedFunction {
-    const { name, parent, tags } = context;
-    const { description, variables, timeout, memorySize, vpc } = options;
+) {
+    const { aws, kind, name, parent, tags, args, afterChecks } = context;
+    const { description, settings, reachesWorkers } = options;
+    const vpc = reachesWorkers ? args.vpc && afterChecks(args.vpc) : undefined;
     const isInVpc = vpc !== undefined;
     const runtimePolicy = pulumi
         .output({ logGroupArn: logGroup.arn, queueArn: queue.arn, isInVpc })
@@ -137,7 +107,7 @@ export function createPackagedFunction(
     const runtimeAccess = createRolePolicy(aws, context, "runtime-policy", role, runtimePolicy);
     const code = readBundle(options.bundle);
     // A provider rejects a runtime that is newer than itself.
-    const isAwsAtLeast = (minor: number): boolean => isAwsVersionAtLeast(minor, options.component);
+    const isAwsAtLeast = (minor: number): boolean => isAwsVersionAtLeast(minor, kind);
     const lambda = new (aws("lambda/function").Function)(
         `${name}-function`,
         {
@@ -153,9 +123,10 @@ export function createPackagedFunction(
             // again.
             sourceCodeHash: createHash("sha256").update(code).digest("base64"),
             role: role.arn,
-            timeout,
-            memorySize,
-            environment: { variables },
+            // Waiting for workers takes Lambda's maximum. 150 MB would be enough, but Lambda allots CPU in proportion to
+            // memory, and test logins to hundreds of workers need half a vCPU.
+            ...(reachesWorkers ? { timeout: 900, memorySize: 1024 } : { timeout: 15, memorySize: 256 }),
+            environment: { variables: { [settings[0]]: pulumi.jsonStringify(settings[1]) } },
             loggingConfig: { logFormat: "Text", logGroup: logGroup.name },
             deadLetterConfig: { targetArn: queue.arn },
             ...(isInVpc && { vpcConfig: vpc }),
@@ -166,16 +137,12 @@ export function createPackagedFunction(
     if (!isInVpc) return { lambda, networkPolicies: [] };
     // In a VPC, the Lambda service needs network permissions on the role. Deny them to the function's own code.
     const denyPolicy = lambda.arn.apply(buildNetworkDenyPolicy);
-    return {
-        lambda,
-        networkPolicies: [createRolePolicy(aws, context, "network-policy", role, denyPolicy)],
-    };
+    return { lambda, networkPolicies: [createRolePolicy(aws, context, "network-policy", role, denyPolicy)] };
 }
 
 /** Schedules the run that updates new and previously unreachable workers. */
 export function scheduleReconciliation(
-    aws: Aws,
-    { name: componentName, parent, tags, protection }: ComponentContext,
+    { aws, name: componentName, parent, tags, protection }: SshContext,
     lambda: LambdaFunction,
     options: {
         readonly description: string;

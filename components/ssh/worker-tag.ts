@@ -7,7 +7,7 @@ import { parseAttempt } from "../../provider/shared/access/attempt";
 import { readCondition } from "../../provider/shared/access/gate";
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
 import type { DeployedContext } from "../shared/children/context";
-import type { DeployedChild } from "../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../shared/state/find-deployment";
 import { warnNow } from "../shared/pulumi/warn";
 import { parseJsonOutput, readDeployedRollouts } from "./access";
 import { nameArgument } from "../../provider/shared/text/naming";
@@ -48,10 +48,10 @@ const patternSchema = z.object({
 function listDeployedTags(children: readonly DeployedChild[]): readonly WorkerTag[] {
     const installed = readDeployedRollouts(children).map(({ tag }) => tag);
     if (installed.length > 0) return installed;
-    const findOutputs = (suffix: string) => children.find((child) => child.suffix === suffix)?.outputs ?? {};
-    const tags = parseJsonOutput(patternSchema, findOutputs("instances").eventPattern)?.$or[1].detail.tags;
+    const tags = parseJsonOutput(patternSchema, findOutputs(children, "instances")?.eventPattern)?.$or[1]
+        .detail.tags;
     if (tags !== undefined) return Object.entries(tags).map(([key, [value]]) => ({ key, value }));
-    const { gates, secretGates = gates } = parseAttempt(findOutputs("attempt")) ?? {};
+    const { gates, secretGates = gates } = parseAttempt(findOutputs(children, "attempt") ?? {}) ?? {};
     return (secretGates?.planned ?? [])
         .flatMap(({ entries }) => entries)
         .flatMap(({ conditions }) => {

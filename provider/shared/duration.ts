@@ -3,8 +3,12 @@ import { z } from "zod";
 import { PortcullisError } from "./errors";
 import { spellArgument } from "./text/naming";
 
+export const MINUTE_MS = 60_000;
+export const HOUR_MS = 3_600_000;
+export const DAY_MS = 86_400_000;
+
 /** The milliseconds in a day, an hour, a minute and a second, in the order of `PATTERN`'s groups. */
-const UNIT_MS = [86_400_000, 3_600_000, 60_000, 1_000] as const;
+const UNIT_MS = [DAY_MS, HOUR_MS, MINUTE_MS, 1_000] as const;
 /** Units can be combined, because Go and Kubernetes print durations that way: "2160h0m0s". */
 const PATTERN = /^(?=\d)(?:(\d{1,13})d)?(?:(\d{1,13})h)?(?:(\d{1,13})m)?(?:(\d{1,13})s)?$/;
 

@@ -1,18 +1,14 @@
 /** Declares the HsmCluster resources that need an active cluster: the additional HSMs and the KMS custom key store. */
+import type { Cluster } from "@pulumi/aws/cloudhsmv2/cluster";
 import type { Hsm } from "@pulumi/aws/cloudhsmv2/hsm";
-import type { CustomKeyStore } from "@pulumi/aws/kms/customKeyStore";
 import * as pulumi from "@pulumi/pulumi";
 import { PortcullisError } from "../../../provider/shared/errors";
-import type { ComponentContext } from "../../shared/children/context";
-import type { Guard } from "../../shared/pulumi/guard";
-import type { CustomKeyStoreArgs, SignedCluster } from "./args";
 import { aws } from "./aws";
 import { isActive } from "./commands";
 import { createHsm } from "./resources";
-import type { CheckedInputs } from "./inputs";
-import type { ClusterPlan } from "./plan";
 import { SentPassword } from "./sent-password";
 import { spellArgument } from "../../../provider/shared/text/naming";
+import type { HsmContext } from "./inputs";
 
 /** An active cluster. What uses its outputs waits for all HSMs and for the rules that admit clients. */
 export interface ActiveCluster {
@@ -26,30 +22,26 @@ export interface ActiveCluster {
 
 /** The cluster and its first HSM, which are declared before activation. */
 export interface BaseCluster {
-    readonly clusterId: pulumi.Output<string>;
+    readonly cluster: Cluster;
     /** The state that AWS reports, such as "ACTIVE". */
     readonly state: pulumi.Output<string>;
     readonly firstHsm: Hsm;
     readonly clientRules: readonly pulumi.Resource[];
-    /** The cluster's signed certificate, and the CA chain (`authority`) that signed it. */
-    readonly signed: SignedCluster<pulumi.Input<string>>;
 }
 
+/** Creates nothing until the program sets `activated`. */
 export function createActiveResources(
-    context: ComponentContext & { readonly guard: Guard },
-    { hsmCount, keyStoreName }: ClusterPlan,
-    { gate, getHsmSubnet }: CheckedInputs,
-    { state, firstHsm, clientRules, signed: { authority: issuer }, ...base }: BaseCluster,
-    customKeyStore: CustomKeyStoreArgs | undefined,
-): { active: ActiveCluster; keyStoreId: pulumi.Output<string> | undefined } {
+    context: HsmContext,
+    { cluster, state, firstHsm, clientRules }: BaseCluster,
+) {
+    const { stage, signed, hsmCount } = context.plan;
+    if (stage !== "active" || signed === undefined) return {};
     // This ID resolves only if the cluster is active. Otherwise `guard` fails the deployment.
     const clusterId = pulumi
-        .all([base.clusterId, state])
+        .all([cluster.id, state])
         .apply(([id, currentState]) => context.guard(() => requireActive(context.name, id, currentState)));
-    const additionalHsms = Array.from({ length: hsmCount - 1 }, (_, index) => index + 2).map((number) =>
-        createHsm(context, { number, clusterId, subnetId: getHsmSubnet(number) }),
-    );
-    const hsms = [firstHsm, ...additionalHsms];
+    const createFurtherHsm = (_: unknown, index: number) => createHsm(context, index + 2, clusterId);
+    const hsms = [firstHsm, ...Array.from({ length: hsmCount - 1 }, createFurtherHsm)];
     // AWS does not copy a new user to an HSM that is still joining. Unlike an ID, a URN is known in a preview.
     // The key store is left out, because it needs a user that `whenActive` may create.
     const readyId = pulumi
@@ -58,10 +50,8 @@ export function createActiveResources(
     const hsmAddresses = pulumi
         .all([readyId, ...hsms.map(({ ipAddress }) => ipAddress)])
         .apply(([, ...addresses]) => addresses);
-    const active: ActiveCluster = { clusterId: readyId, hsmAddresses, issuer };
-    // `gate` delays the password until the component's arguments have been validated.
-    const storeArgs = customKeyStore && { name: keyStoreName ?? "", password: gate(customKeyStore.password) };
-    const keyStore = storeArgs && createKeyStore(context, storeArgs, { clusterId, issuer }, hsms);
+    const active: ActiveCluster = { clusterId: readyId, hsmAddresses, issuer: signed.authority };
+    const keyStore = createKeyStore(context, clusterId, signed.authority, hsms);
     // If the cluster is inactive, `keyStore.id` never resolves. Including `clusterId` makes this output fail instead.
     const keyStoreId = keyStore && pulumi.all([clusterId, keyStore.id]).apply(([, id]) => id);
     return { active, keyStoreId };
@@ -79,24 +69,21 @@ function requireActive(name: string, clusterId: string, state: string): string {
 }
 
 /** @param hsms dependencies of the key store, since KMS requires two running HSMs */
-function createKeyStore(
-    { name, parent, protection }: ComponentContext,
-    { name: customKeyStoreName, password }: Required<CustomKeyStoreArgs>,
-    { clusterId, issuer }: Omit<ActiveCluster, "hsmAddresses">,
-    hsms: Hsm[],
-): CustomKeyStore {
+function createKeyStore(context: HsmContext, clusterId: pulumi.Output<string>, issuer: string, hsms: Hsm[]) {
+    const { name, parent, protection, settings, plan, gate } = context;
+    if (settings.customKeyStore === undefined) return undefined;
     const keyStore = new (aws("kms/customKeyStore").CustomKeyStore)(
         `${name}-key-store`,
         {
-            customKeyStoreName,
+            customKeyStoreName: plan.keyStoreName ?? "",
             customKeyStoreType: "AWS_CLOUDHSM",
             cloudHsmClusterId: clusterId,
             trustAnchorCertificate: issuer,
-            keyStorePassword: pulumi.secret(password),
+            keyStorePassword: pulumi.secret(gate(settings.customKeyStore.password)),
         },
         { parent, ...protection, dependsOn: hsms, additionalSecretOutputs: ["keyStorePassword"] },
     );
     // Records the password once KMS has accepted it, so that a later run can detect a failed password update.
-    new SentPassword({ name, parent, protection }, keyStore);
+    new SentPassword(context, keyStore);
     return keyStore;
 }

@@ -1,5 +1,4 @@
 /** Validates the externally signed certificates that initialise a CloudHSM cluster, before they are uploaded. */
-import type { KeyObject } from "node:crypto";
 import { invalidInput, tryOrUndefined } from "../../../provider/shared/errors";
 import { parseCertificate, type ParsedCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readRequestPublicKey } from "../../../provider/pki/x509/request";
@@ -10,6 +9,7 @@ import { readSingleCertificate } from "../../../provider/pki/x509/file-formats";
 import { validatePath, type Fault } from "../../../provider/pki/chains/validate";
 import { CLOUDHSM } from "../../../provider/pki/chains/profiles";
 import { quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
+import { DAY_MS } from "../../../provider/shared/duration";
 
 /** The current time and the cluster's state, which the certificates are checked against. */
 export interface ClusterFacts {
@@ -24,7 +24,6 @@ export interface ClusterFacts {
 
 /** The most PEM characters in the cluster's certificate. Source: InitializeCluster, CloudHSM API reference. */
 const MAX_CERTIFICATE_LENGTH = 5_000;
-const DAY_MS = 86_400_000;
 /** AWS cannot replace the certificates later, so a validity shorter than this is probably a mistake. */
 const RECOMMENDED_DAYS = 5 * 365;
 const SIGN_AGAIN_REMEDY = `Sign the CSR again, as the output ${quoteArgument("nextStep")} says.`;
@@ -42,7 +41,10 @@ export function validateClusterCertificates(
     const faults = problems.toReversed();
     const dateFailures = faults.filter(isAboutDates).map((fault) => toFailure(fault, chain));
     const failures = faults.filter((fault) => !isAboutDates(fault)).map((fault) => toFailure(fault, chain));
-    const requestKey = facts.csr === undefined ? undefined : readRequestKey(facts.csr);
+    // A CSR in an unknown format from AWS does not make the certificate wrong.
+    const requestKey = tryOrUndefined(() =>
+        facts.csr === undefined ? undefined : readRequestPublicKey(facts.csr),
+    );
     if (requestKey?.equals(clusterCert.publicKey) === false) {
         const reason = `Its key is not the one in the cluster's CSR. The CSR changes when AWS replaces the first HSM. ${SIGN_AGAIN_REMEDY}`;
         failures.push({ property: "signed.cluster", reason });
@@ -100,11 +102,6 @@ function listExpiryWarnings(certificates: readonly ParsedCertificate[], now: Dat
     return [
         `The cluster's certificates are valid until ${new Date(earliestExpiry).toISOString()}, and AWS cannot replace them later. Sign them for ten years, with CAs that last as long, before you upload them.`,
     ];
-}
-
-/** Returns undefined if the CSR cannot be parsed: an unknown format from AWS does not make the certificate wrong. */
-function readRequestKey(pem: string): KeyObject | undefined {
-    return tryOrUndefined(() => readRequestPublicKey(pem));
 }
 
 function isSamePem(a: string, b: string): boolean {

@@ -3,31 +3,18 @@ import type { SignedCluster } from "./args";
 import type { ClusterStage } from "./plan";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
-/** Identifies a cluster to the AWS CLI. */
-export interface ClusterLocation {
-    /** For example "cluster-abcdefg2345". */
-    readonly clusterId: string;
-    readonly region: string;
-}
-
 /**
  * Returns the command that initialises the cluster. The command contains the certificates' text rather than file names,
  * so that the user cannot upload a wrong file. The certificates must be normalised PEM, which needs no shell escaping.
  */
 export function formatInitializeCommand(
-    { clusterId, region }: ClusterLocation,
+    flags: string,
+    state: string,
     { cluster, authority }: SignedCluster,
 ): string {
+    if (state !== "UNINITIALIZED") return "";
     // PEM starts with hyphens, so the equals signs keep the values from being parsed as options.
-    return `aws cloudhsmv2 initialize-cluster --region ${region} --cluster-id ${clusterId} --signed-cert='${cluster.trim()}' --trust-anchor='${authority.trim()}'`;
-}
-
-export function formatBackupRetentionCommand({ clusterId, region }: ClusterLocation, days: number): string {
-    return `aws cloudhsmv2 modify-cluster --region ${region} --cluster-id ${clusterId} --backup-retention-policy Type=DAYS,Value=${days}`;
-}
-
-export function formatConnectKeyStoreCommand(region: string, keyStoreId: string): string {
-    return `aws kms connect-custom-key-store --region ${region} --custom-key-store-id ${keyStoreId}`;
+    return `aws cloudhsmv2 initialize-cluster ${flags} --signed-cert='${cluster.trim()}' --trust-anchor='${authority.trim()}'`;
 }
 
 /** The cluster's state in AWS, and the setup stage that the program's arguments imply. */

@@ -1,6 +1,6 @@
 /** Compares HsmCluster's arguments with its deployed resources, to keep HSMs in place and prevent key loss. */
 import type { CheckFailure } from "../../../provider/engine/resource";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import type { ClusterPlan } from "./plan";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
@@ -99,8 +99,4 @@ function mayBeSameSubnets(deployed: readonly unknown[], planned: readonly (strin
 export function readDeployedSubnets(children: readonly Child[]): readonly string[] | undefined {
     const subnetIds = findOutputs(children, "cluster")?.subnetIds;
     return Array.isArray(subnetIds) ? subnetIds.map(String) : undefined;
-}
-
-function findOutputs(children: readonly Child[], suffix: string): Child["outputs"] | undefined {
-    return children.find((child) => child.suffix === suffix)?.outputs;
 }

@@ -1,27 +1,25 @@
 /** Defines the HsmCluster component: a CloudHSM cluster, its HSMs, and instructions for the manual setup steps. */
+import type { Cluster } from "@pulumi/aws/cloudhsmv2/cluster";
 import type { GetClusterResult } from "@pulumi/aws/cloudhsmv2/getCluster";
 import * as pulumi from "@pulumi/pulumi";
+import type { Hsm } from "@pulumi/aws/cloudhsmv2/hsm";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
 import { compareKeyStore, describeClusterAccess, readDeployedClients } from "./access";
 import { createActiveResources, type BaseCluster, type ActiveCluster } from "./active";
 import type { HsmClusterArgs } from "./args";
 import { aws } from "./aws";
 import { validateClusterCertificates } from "./certificates";
-import {
-    formatBackupRetentionCommand,
-    formatConnectKeyStoreCommand,
-    formatInitializeCommand,
-    describeNextStep,
-} from "./commands";
+import { formatInitializeCommand, describeNextStep } from "./commands";
 import { createClientRules, createCluster, createHsm } from "./resources";
-import { checkClusterInputs } from "./inputs";
-import { planCluster, type ClusterStage, type ClusterPlan } from "./plan";
+import { checkClusterInputs, type HsmContext } from "./inputs";
+import { planCluster, type ClusterStage } from "./plan";
 import { createClusterSchema } from "./schema";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { inform, warn, warnNow } from "../../shared/pulumi/warn";
 import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/gate-component";
+import type { Context } from "../../shared/children/context";
 
 /**
  * A CloudHSM cluster in FIPS mode, with HSMs in several zones. AWS requires people to initialise and activate a cluster by hand,
@@ -59,100 +57,32 @@ export class HsmCluster extends GateComponent {
     /** @throws PortcullisError InvalidInput with every problem in the arguments, each with its remedy */
     constructor(name: string, args: HsmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:HsmCluster", services: { aws: lookUpInAws } }, name, opts);
-        const now = new Date();
-        const settings = this.parseArgs(args, createClusterSchema(name, now, args));
+        const settings = this.parseArgs(args, createClusterSchema(name, new Date(), args));
         const plan = planCluster(name, settings);
         for (const warning of plan.warnings) warn(warning, this);
-        const { stage, signed } = plan;
-        const { backupRetentionDays: retentionDays } = settings;
-        const context = this.createChildContext(settings);
-        const { guard } = context;
-        const inputs = checkClusterInputs(context, settings, plan);
-        void this.startAccessCheck(context, {
-            args: settings,
-            // `isValid` makes this check wait for the others, which refuse changes that would lose keys.
-            inputs: {
-                clients: settings.clientSecurityGroupIds,
-                certificate: signed?.cluster ?? "",
-                isValid: inputs.gate(true),
-            },
-            listSettings: () => (_read, children) => [
-                compareKeyStore(children, stage === "active" && settings.customKeyStore !== undefined),
-            ],
-            describe: ({ clients, certificate }) =>
-                describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
-            described: ["referencedSecurityGroupId"],
-            readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),
-        });
+        const context = checkClusterInputs(this.createChildContext(settings), settings, plan);
+        this.checkClients(context);
+        const cluster = createCluster(context);
+        const clientRules = createClientRules(context, cluster);
+        this.recordAccess({ after: [cluster, ...clientRules] });
+        const firstHsm = createHsm(context, 1, cluster.id);
+        const { state, certificateRequest } = lookUpCluster(context, cluster, firstHsm);
+        const base = { cluster, state, firstHsm, clientRules };
+        const { active, keyStoreId } = createActiveResources(context, base);
+        const steps = describeManualSteps(context, base, keyStoreId);
 
-        const cluster = createCluster(context, inputs.subnetIds);
-        const { id: clusterId, region } = cluster;
-        const securityGroupRules = createClientRules(context, settings, cluster);
-        this.recordAccess({ after: [cluster, ...securityGroupRules] });
-        const firstHsm = createHsm(context, { number: 1, clusterId, subnetId: inputs.getHsmSubnet(1) });
-        // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
-        // Later it must not: the other HSMs depend on the lookup, so replacing the first HSM would show changes to all.
-        const lookupId =
-            stage === "active" ? clusterId : pulumi.all([clusterId, firstHsm.id]).apply(([id]) => id);
-        // Query AWS, because Pulumi state only has the values from the time of creation.
-        const liveCluster = withMockFallback(
-            aws("cloudhsmv2/getCluster").getClusterOutput({ clusterId: lookupId }, { parent: this }),
-            { clusterState: "ACTIVE", clusterCertificates: [] },
-        );
-        const clusterState = liveCluster.apply((live) => guard(() => this.checkCluster(name, plan, live)));
-        const base: BaseCluster | undefined = signed && {
-            clusterId,
-            state: clusterState,
-            firstHsm,
-            clientRules: securityGroupRules,
-            signed,
-        };
-        const activeResources =
-            stage === "active" && base
-                ? createActiveResources(context, plan, inputs, base, settings.customKeyStore)
-                : undefined;
-
-        this.stage = stage;
-        this.active = activeResources?.active;
-        this.clusterId = clusterId;
+        this.stage = plan.stage;
+        this.active = active;
+        this.clusterId = cluster.id;
         this.securityGroupId = cluster.securityGroupId;
-        this.hsmAddresses =
-            activeResources?.active.hsmAddresses ?? firstHsm.ipAddress.apply((address) => [address]);
-        this.certificateRequest = liveCluster.apply((live) => live.clusterCertificates[0]?.clusterCsr ?? "");
-        this.nextStep = pulumi.all([clusterState, firstHsm.ipAddress]).apply(([awsState, address]) => {
-            const step = describeNextStep({ state: awsState, stage, address });
-            if (step !== undefined) inform(step, this, { isStanding: true });
-            return step ?? "";
-        });
-        const location = pulumi.output({ clusterId, region });
-        this.initializeCommand =
-            stage === "signed" && signed !== undefined
-                ? pulumi
-                      .all([location, clusterState, pulumi.output(signed)])
-                      .apply(([target, awsState, certificates]) =>
-                          awsState === "UNINITIALIZED" ? formatInitializeCommand(target, certificates) : "",
-                      )
-                : undefined;
-        this.backupRetentionCommand =
-            retentionDays === undefined
-                ? undefined
-                : location.apply((target) => formatBackupRetentionCommand(target, retentionDays));
-        this.keyStoreId = activeResources?.keyStoreId;
-        this.connectKeyStoreCommand =
-            this.keyStoreId &&
-            pulumi.all([region, this.keyStoreId]).apply((values) => formatConnectKeyStoreCommand(...values));
-        this.registerOutputs({
-            stage: this.stage,
-            clusterId: this.clusterId,
-            securityGroupId: this.securityGroupId,
-            hsmAddresses: this.hsmAddresses,
-            certificateRequest: this.certificateRequest,
-            nextStep: this.nextStep,
-            initializeCommand: this.initializeCommand,
-            backupRetentionCommand: this.backupRetentionCommand,
-            keyStoreId: this.keyStoreId,
-            connectKeyStoreCommand: this.connectKeyStoreCommand,
-        });
+        this.hsmAddresses = active?.hsmAddresses ?? pulumi.output([firstHsm.ipAddress]);
+        this.certificateRequest = certificateRequest;
+        this.keyStoreId = keyStoreId;
+        this.nextStep = steps.next;
+        this.initializeCommand = steps.initialize;
+        this.backupRetentionCommand = steps.setRetention;
+        this.connectKeyStoreCommand = steps.connectKeyStore;
+        this.registerOutputs({ ...this.collectOutputs(), active: undefined });
     }
 
     /**
@@ -166,23 +96,87 @@ export class HsmCluster extends GateComponent {
         return this.active === undefined ? undefined : declare(this.active);
     }
 
-    /** Checks the certificates against the live cluster, and returns the cluster's state. */
-    private async checkCluster(name: string, plan: ClusterPlan, live: GetClusterResult): Promise<string> {
-        // An unknown certificate must not make the state unknown: a preview would show the HSMs as replaced.
-        const signed = await valueIfKnown(pulumi.output(plan.signed));
-        if (signed === undefined) return live.clusterState;
-        const [certificates] = live.clusterCertificates;
-        const { failures, warnings } = validateClusterCertificates(signed, {
-            now: new Date(),
-            activated: plan.stage === "active",
-            csr: emptyToUndefined(certificates?.clusterCsr),
-            installedCertificate: emptyToUndefined(certificates?.clusterCertificate),
+    private checkClients(context: HsmContext & Omit<Context, "tags">): void {
+        const { name, settings, gate } = context;
+        const { stage, signed } = context.plan;
+        void this.startAccessCheck(context, {
+            args: settings,
+            // `isValid` makes this check wait for the others, which refuse changes that would lose keys.
+            inputs: {
+                clients: settings.clientSecurityGroupIds,
+                certificate: signed?.cluster ?? "",
+                isValid: gate(true),
+            },
+            listSettings: () => (_read, children) => [
+                compareKeyStore(children, stage === "active" && settings.customKeyStore !== undefined),
+            ],
+            describe: ({ clients, certificate }) =>
+                describeClusterAccess(name, clients, signed && { ...signed, cluster: certificate }),
+            described: ["referencedSecurityGroupId"],
+            readDeployed: ({ recorded, children }) => recorded ?? readDeployedClients(name, children),
         });
-        throwIfFailures("HsmCluster", name, failures);
-        for (const warning of warnings) warnNow(warning, this);
-        return live.clusterState;
     }
 }
 
-/** AWS reports a missing value as either an empty string or undefined. */
-const emptyToUndefined = (text: string | undefined): string | undefined => (text === "" ? undefined : text);
+/** Asks AWS, because Pulumi's state only has the values from the time of creation. */
+function lookUpCluster(context: HsmContext, cluster: Cluster, firstHsm: Hsm) {
+    const { plan, parent, guard } = context;
+    // The certificate request exists only once the first HSM does, so during setup the lookup waits for that HSM.
+    // Later it must not: the other HSMs depend on the lookup, so replacing the first HSM would show changes to all.
+    const clusterId =
+        plan.stage === "active" ? cluster.id : pulumi.all([cluster.id, firstHsm.id]).apply(([id]) => id);
+    const lookup = aws("cloudhsmv2/getCluster").getClusterOutput({ clusterId }, { parent });
+    const live = withMockFallback(lookup, { clusterState: "ACTIVE", clusterCertificates: [] });
+    return {
+        state: live.apply((found) => guard(() => checkCertificates(context, found))),
+        certificateRequest: live.apply((found) => found.clusterCertificates[0]?.clusterCsr ?? ""),
+    };
+}
+
+/** Checks the certificates against the live cluster, and returns the cluster's state. */
+async function checkCertificates(
+    { name, parent, plan }: HsmContext,
+    live: GetClusterResult,
+): Promise<string> {
+    // An unknown certificate must not make the state unknown: a preview would show the HSMs as replaced.
+    const signed = await valueIfKnown(pulumi.output(plan.signed));
+    if (signed === undefined) return live.clusterState;
+    const [certificates] = live.clusterCertificates;
+    const { failures, warnings } = validateClusterCertificates(signed, {
+        now: new Date(),
+        activated: plan.stage === "active",
+        // AWS reports a missing value as either an empty string or undefined.
+        csr: certificates?.clusterCsr || undefined,
+        installedCertificate: certificates?.clusterCertificate || undefined,
+    });
+    throwIfFailures("HsmCluster", name, failures);
+    for (const warning of warnings) warnNow(warning, parent);
+    return live.clusterState;
+}
+
+/** Prints the next step, and returns it with the commands that people have to run. */
+function describeManualSteps(context: HsmContext, base: BaseCluster, keyStoreId?: pulumi.Output<string>) {
+    const { stage, signed } = context.plan;
+    const { cluster, state, firstHsm } = base;
+    const days = context.settings.backupRetentionDays;
+    const next = pulumi.all([state, firstHsm.ipAddress]).apply(([awsState, address]) => {
+        const step = describeNextStep({ state: awsState, stage, address });
+        if (step !== undefined) inform(step, context.parent, { isStanding: true });
+        return step ?? "";
+    });
+    const flags = pulumi.interpolate`--region ${cluster.region} --cluster-id ${cluster.id}`;
+    const toUpload = stage === "signed" ? signed : undefined;
+    const initialize =
+        toUpload &&
+        pulumi
+            .all([flags, state, pulumi.output(toUpload)])
+            .apply((known) => formatInitializeCommand(...known));
+    const setRetention =
+        days === undefined
+            ? undefined
+            : pulumi.interpolate`aws cloudhsmv2 modify-cluster ${flags} --backup-retention-policy Type=DAYS,Value=${days}`;
+    const connectKeyStore =
+        keyStoreId &&
+        pulumi.interpolate`aws kms connect-custom-key-store --region ${cluster.region} --custom-key-store-id ${keyStoreId}`;
+    return { next, initialize, setRetention, connectKeyStore };
+}

@@ -5,7 +5,7 @@ import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate, type InputGate } from "../../shared/pulumi/guard";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { assertSafeRename } from "../../shared/children/labels";
-import type { DeployedContext } from "../../shared/children/context";
+import type { DeployedContext, ComponentContext } from "../../shared/children/context";
 import { readLastOutputs } from "../../shared/state/read-state";
 import { assumeDeployedSubnets, findDestructiveChanges, placeHsms, readDeployedSubnets } from "./deployed";
 import { assertHsmsCurrent } from "./live-hsms";
@@ -13,7 +13,9 @@ import type { ClusterPlan } from "./plan";
 import { defaultKeyStoreName, PASSWORD_REMEDY, type ClusterSettings } from "./schema";
 import { findUnsentPassword } from "./sent-password";
 
-export interface CheckedInputs {
+export interface HsmContext extends ComponentContext, DeployedContext {
+    readonly settings: ClusterSettings;
+    readonly plan: ClusterPlan;
     /** Delays an input until the checks have passed. */
     readonly gate: InputGate;
     readonly subnetIds: pulumi.Output<string[]>;
@@ -22,11 +24,11 @@ export interface CheckedInputs {
 }
 
 /** Starts the checks that need outputs or the stack's state. */
-export function checkClusterInputs(
-    context: DeployedContext & { readonly parent: pulumi.Resource },
+export function checkClusterInputs<Base extends ComponentContext & DeployedContext>(
+    context: Base,
     args: ClusterSettings,
     plan: ClusterPlan,
-): CheckedInputs {
+): Base & HsmContext {
     const { name, guard, readChildren } = context;
     const keyStore = plan.stage === "active" ? args.customKeyStore : undefined;
     const isProtected = args.deletionProtection !== false;
@@ -73,6 +75,9 @@ export function checkClusterInputs(
     };
     const checked = check();
     return {
+        ...context,
+        settings: args,
+        plan,
         gate: createInputGate(checked),
         subnetIds: pulumi.output(checked.then(({ subnets }) => subnets)),
         // The fallback only satisfies the compiler: every planned HSM has a subnet.

@@ -5,7 +5,7 @@ import { getMocks } from "../../../provider/engine/classes/internals";
 import { readStackState } from "../../../provider/engine/classes/stack-state";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { connectAsProviderOf } from "../../aws/connect-provider";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import type { ClusterPlan } from "./plan";
 
 /** Without deletion protection, every update compares: it may replace the cluster, or be the last before a `destroy`. */
@@ -15,7 +15,7 @@ export async function assertHsmsCurrent(
     isProtected: boolean,
     children: readonly DeployedChild[],
 ): Promise<void> {
-    const { clusterId, region } = children.find(({ suffix }) => suffix === "cluster")?.outputs ?? {};
+    const { clusterId, region } = findOutputs(children, "cluster") ?? {};
     if (typeof clusterId !== "string" || typeof region !== "string") return;
     const own = children.filter(({ type }) => type === HSM_TYPE);
     const planned = Array.from({ length: stage === "active" ? hsmCount : 1 }, (_, i) => `hsm-${i + 1}`);

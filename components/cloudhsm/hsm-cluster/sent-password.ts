@@ -7,7 +7,7 @@ import type { CustomKeyStore } from "@pulumi/aws/kms/customKeyStore";
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import type { ComponentContext } from "../../shared/children/context";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 
 const SUFFIX = "sent-password";
 
@@ -25,16 +25,10 @@ export function findUnsentPassword(
     password: string | undefined,
     children: readonly Pick<DeployedChild, "suffix" | "outputs">[],
 ): readonly CheckFailure[] {
-    const [passwordInState, acceptedPassword] = ["key-store", SUFFIX].map(
-        (suffix) => children.find((child) => child.suffix === suffix)?.outputs.keyStorePassword,
-    );
-    if (
-        typeof acceptedPassword !== "string" ||
-        password === undefined ||
-        passwordInState !== password ||
-        acceptedPassword === password
-    )
-        return [];
+    const inState = findOutputs(children, "key-store")?.keyStorePassword;
+    const accepted = findOutputs(children, SUFFIX)?.keyStorePassword;
+    if (password === undefined || inState !== password) return [];
+    if (typeof accepted !== "string" || accepted === password) return [];
     const reason =
         "The update that should have given this password to KMS did not finish, and Pulumi would not send it again. Disconnect the key store, deploy with the former password (or any other), and then deploy with the new password again.";
     return [{ property: "customKeyStore.password", reason }];

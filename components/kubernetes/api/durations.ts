@@ -1,10 +1,7 @@
 /** Formats durations for Kubernetes fields in Go's syntax, which has no unit for days. */
+import { HOUR_MS, MINUTE_MS } from "../../../provider/shared/duration";
 
-const UNITS = [
-    ["h", 3_600_000],
-    ["m", 60_000],
-    ["s", 1_000],
-] as const;
+const UNITS = Object.entries({ h: HOUR_MS, m: MINUTE_MS, s: 1_000 });
 
 /** Formats milliseconds in the largest unit that divides them evenly: 7,776,000,000 becomes "2160h". */
 export function formatGoDuration(milliseconds: number): string {

@@ -1,18 +1,13 @@
 /** Builds the Prometheus alert rules of the CertIssuers component. The rules need cert-manager 1.20 or later. */
 import { selectSeries, resolveSeverities, type AlertGroup, type AlertRuleArgs } from "../alerts";
-
-/** An issuer to alert on. A ClusterIssuer has no namespace. */
-export interface MonitoredIssuer {
-    readonly name: string;
-    readonly namespace?: string | undefined;
-}
+import type { Metadata } from "../api/object";
 
 /** A metric that exists as long as cert-manager runs and Prometheus scrapes it. */
 const HEARTBEAT_METRIC = "certmanager_clock_time_seconds_gauge";
 
 /** Builds alerts that fire when cert-manager has no metrics, or when an issuer is missing or not ready. */
 export function buildIssuerAlerts(
-    issuers: readonly MonitoredIssuer[],
+    issuers: readonly Pick<Metadata, "name" | "namespace">[],
     alerts: AlertRuleArgs,
 ): readonly AlertGroup[] {
     const severities = resolveSeverities(alerts);

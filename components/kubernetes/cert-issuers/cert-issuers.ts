@@ -7,7 +7,7 @@ import { createInputGate } from "../../shared/pulumi/guard";
 import { isRenderingYaml } from "../../shared/kubernetes/rendering";
 import { buildPrometheusRule, type AlertRuleArgs } from "../alerts";
 import { buildAcmeIssuer, type Environment } from "./issuers/acme";
-import { buildIssuerAlerts, type MonitoredIssuer } from "./alerts";
+import { buildIssuerAlerts } from "./alerts";
 import type { CertIssuersArgs, VaultIssuerArgs } from "./args";
 import { dependOnInstallation, type BaseContext, type Installation, type IssuersContext } from "./context";
 import { compareIssuers, listCaBundles } from "./gains";
@@ -27,6 +27,7 @@ import { declareTokenAccounts, type TokenAccount } from "./token-accounts";
 import { getVaultServiceAccount, buildVaultIssuer } from "./issuers/vault";
 import type { VaultIssuerSettings } from "./issuers/vault-schema";
 import { Component } from "../../shared/component";
+import type { Context } from "../../shared/children/context";
 import { warnAboutIssuers, warnAboutZones } from "./warnings";
 
 export type { IssuerHandle };
@@ -69,63 +70,26 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         super({ type: "portcullis:index:CertIssuers", retainWarning: RETAINED_ISSUER_WARNING }, name, opts);
         const given: IssuersArgs = args;
         const parsed = this.parseArgs(given, createIssuersSchema(name, new Date()));
-        const { letsEncrypt } = parsed;
         warnAboutIssuers(this, parsed);
-        const deployedContext = this.createChildContext(parsed);
-        const caBundles = compareWithChildren(deployedContext, (read) => listCaBundles(parsed, read));
-        const swaps = refuseSwaps(deployedContext, caBundles, parsed.allowLockout);
-        const validation = Promise.all([resolvePlanned({ ...parsed, tags: undefined }), swaps]);
-        const manager = resolveCertManager(parsed.certManager);
-        const rejectUnsafeChanges = async (): Promise<void> => {
-            await warnAboutZones(this, parsed);
-            await rejectServiceAccountRename(deployedContext, letsEncrypt);
-            await rejectReleaseRemoval(deployedContext, manager);
-        };
-        const baseContext: BaseContext = {
-            ...deployedContext,
-            manager,
-            // `gate(input)` holds an input back until these checks have passed.
-            gate: createInputGate(validation.then(rejectUnsafeChanges)),
-            isRendering: isRenderingYaml(this),
-            permissionsBoundary: parsed.permissionsBoundary,
-        };
-        const identity = letsEncrypt && createDnsIdentity(baseContext, letsEncrypt);
-        // With Pod Identity, EKS gives the role only to pods that start after the Pod Identity association exists.
-        const podDependencies =
-            letsEncrypt?.identity.type === "podIdentity" ? identity?.dependencies : undefined;
-        const context = {
-            ...baseContext,
-            installation: installCertManager(baseContext, parsed, podDependencies ?? []),
-        };
+        const checked = checkChanges(this.createChildContext(parsed), parsed);
+        const identity = parsed.letsEncrypt && createDnsIdentity(checked, parsed.letsEncrypt);
+        const context = { ...checked, installation: installCertManager(checked, parsed, identity) };
         this.installation = context.installation;
         const definitions = defineIssuers(context, parsed, given, identity);
-        reportGains(
+        const gains = compareWithChildren(
             context,
-            caBundles,
-            compareWithChildren(context, compareIssuers(parsed, definitions, identity?.own)),
+            compareIssuers(parsed, definitions, identity?.trustPolicy),
         );
-        const issuers = definitions.map(
-            (definition) =>
-                [definition.object.metadata.name, declareIssuer(context, parsed, definition)] as const,
-        );
+        reportGains(context, context.caBundles, gains);
+        const issuers = declareIssuers(context, parsed, definitions);
+        if (parsed.alerts !== undefined) declareAlerts(context, definitions, parsed.alerts);
+
         // The cast is safe: the keys are the names in `vault` and those from `getAcmeIssuerName`.
-        this.issuers = Object.fromEntries(issuers) as unknown as IssuerHandles<VaultIssuer>;
-        if (parsed.alerts !== undefined) {
-            const monitoredIssuers = issuers.map(([issuer, { namespace }]) => ({ name: issuer, namespace }));
-            declareAlerts(context, monitoredIssuers, parsed.alerts);
-        }
-        // Deriving `namespace` from these URNs makes every resource that uses it wait for the installation.
-        const installedUrns = pulumi.output(
-            Promise.resolve(context.installation).then((resources) => resources.map(({ urn }) => urn)),
-        );
-        this.namespace = installedUrns.apply(() => manager.resourceNamespace);
+        this.issuers = issuers as unknown as IssuerHandles<VaultIssuer>;
+        this.namespace = getInstalledNamespace(context);
         this.dnsRoleArn = identity?.roleArn ?? pulumi.output(undefined);
-        const account = identity?.account;
-        this.dnsSubject = pulumi.output(
-            account && `system:serviceaccount:${account.namespace}:${account.name}`,
-        );
-        const { issuers: handles, namespace, dnsRoleArn, dnsSubject } = this;
-        this.registerOutputs({ issuers: handles, namespace, dnsRoleArn, dnsSubject });
+        this.dnsSubject = pulumi.output(identity?.subject);
+        this.registerOutputs({ ...this.collectOutputs(), installation: undefined });
     }
 
     /** Waits until cert-manager is declared. Pulumi awaits this method before it lists children for a `dependsOn`. */
@@ -134,6 +98,43 @@ export class CertIssuers<VaultIssuer extends string = string> extends Component 
         await Promise.resolve();
         await Promise.allSettled([this.installation]);
     }
+}
+
+/** Starts the checks. Returns the context whose `gate` holds an input back until they have passed. */
+function checkChanges(context: Context<BaseContext["tags"]>, args: ParsedIssuersArgs) {
+    const caBundles = compareWithChildren(context, (read) => listCaBundles(args, read));
+    const swaps = refuseSwaps(context, caBundles, args.allowLockout);
+    const manager = resolveCertManager(args.certManager);
+    const passed = Promise.all([resolvePlanned({ ...args, tags: undefined }), swaps]).then(async () => {
+        await warnAboutZones(context.parent, args);
+        await rejectServiceAccountRename(context, args.letsEncrypt);
+        await rejectReleaseRemoval(context, manager);
+    });
+    const [gate, isRendering] = [createInputGate(passed), isRenderingYaml(context.parent)];
+    return {
+        ...context,
+        manager,
+        gate,
+        isRendering,
+        caBundles,
+        permissionsBoundary: args.permissionsBoundary,
+    };
+}
+
+/** The output is derived from URNs, so that every resource that uses it waits for the installation. */
+function getInstalledNamespace({ installation, manager }: IssuersContext): pulumi.Output<string> {
+    const urns = Promise.resolve(installation).then((resources) => resources.map(({ urn }) => urn));
+    return pulumi.output(urns).apply(() => manager.resourceNamespace);
+}
+
+function declareIssuers(
+    context: IssuersContext,
+    args: ParsedIssuersArgs,
+    issuers: readonly IssuerDefinition[],
+) {
+    return Object.fromEntries(
+        issuers.map((each) => [each.object.metadata.name, declareIssuer(context, args, each)]),
+    );
 }
 
 /** Declares the issuers' service accounts, and returns a definition of each issuer. */
@@ -203,18 +204,11 @@ function defineVaultIssuer(
     };
 }
 
-function declareAlerts(
-    context: IssuersContext,
-    monitoredIssuers: readonly MonitoredIssuer[],
-    alerts: AlertRuleArgs,
-): void {
+function declareAlerts(context: IssuersContext, issuers: readonly IssuerDefinition[], alerts: AlertRuleArgs) {
     const { name, manager, parent, gate } = context;
-    const groups = buildIssuerAlerts(monitoredIssuers, alerts);
-    const rule = buildPrometheusRule(
-        { name: `${name}-issuers`, namespace: manager.namespace },
-        alerts,
-        groups,
-    );
+    const monitored = issuers.map(({ object }) => object.metadata);
+    const metadata = { name: `${name}-issuers`, namespace: manager.namespace };
+    const rule = buildPrometheusRule(metadata, alerts, buildIssuerAlerts(monitored, alerts));
     new (kubernetes("apiextensions/customResource").CustomResource)(
         `${name}-alerts`,
         { ...rule, spec: gate(rule.spec) },

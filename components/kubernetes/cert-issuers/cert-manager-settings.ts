@@ -107,13 +107,8 @@ export function resolveCertManager(manager: ParsedManager): CertManagerSettings 
     };
 }
 
-/** A Helm chart's location. For an OCI registry, `chart` is the full URL and `repo` is absent. */
-export interface ChartLocation {
-    readonly chart: string;
-    readonly repo?: string;
-}
-
-export function locateChart(repository: string): ChartLocation {
+/** For an OCI registry, `chart` is the full URL and `repo` is absent. */
+export function locateChart(repository: string): { readonly chart: string; readonly repo?: string } {
     if (repository.startsWith("oci://")) return { chart: `${repository.replace(/\/$/, "")}/cert-manager` };
     return { chart: "cert-manager", repo: repository };
 }

@@ -16,12 +16,13 @@ import {
 } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isReady, WAIT_ANNOTATIONS } from "../readiness";
-import { compareRole, type WorkloadRole } from "../role-gains";
+import { compareRole } from "../role-gains";
 import { getAcmeIssuerName } from "./issuers/acme";
 import { resolveCertManager, setsAmbientFlag } from "./cert-manager-settings";
 import type { IssuerDefinition } from "./issuer";
 import { getAcmeLimits } from "./profiles";
 import type { ParsedIssuersArgs } from "./schema";
+import type { DnsIdentity } from "./identity";
 
 const readProfile: ReadValue = (profile = "classic") =>
     readLifetime(getAcmeLimits({ zones: [], profile: String(profile) }, undefined).leafLifetime);
@@ -54,11 +55,11 @@ const FIELDS: Readonly<Record<string, readonly [path: string, effect: Setting[3]
     identity: [`${SOLVER}.dns01.route53.role`, DNS],
 };
 
-/** @param role the role for DNS challenges, if the component creates it */
+/** @param trust the trust policy of the role for DNS challenges, if the component creates that role */
 export function compareIssuers(
     { certManager, permissionsBoundary }: ParsedIssuersArgs,
     issuers: readonly IssuerDefinition[],
-    role: WorkloadRole | undefined,
+    trust: DnsIdentity["trustPolicy"],
 ): ListSettings {
     const { namespace, serviceAccount, chart } = resolveCertManager(certManager);
     return (read, children) => {
@@ -66,8 +67,8 @@ export function compareIssuers(
         const controller = binding && read(binding.suffix, "subjects.0", nameAccount);
         const values = read("cert-manager", "values") ?? read("cert-manager-retained", "values");
         return [
-            ...(role ? compareRole(read, role, permissionsBoundary, DNS_ROLE) : []),
-            ...issuers.flatMap((issuer) => compareIssuer(read, issuer, role !== undefined)),
+            ...(trust ? compareRole(read, trust, permissionsBoundary, DNS_ROLE) : []),
+            ...issuers.flatMap((issuer) => compareIssuer(read, issuer, trust !== undefined)),
             ["certManager", controller, `${namespace}/${serviceAccount}`, TOKENS],
             chart && ["certManager.values", values, certManager.values, AMBIENT],
         ];

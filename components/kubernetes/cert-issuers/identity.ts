@@ -14,7 +14,6 @@ import type { LetsEncryptArgs } from "./args";
 import type { BaseContext } from "./context";
 import { buildDnsPolicy } from "./policies";
 import { createRole, createRolePolicy } from "../../shared/aws/role";
-import type { WorkloadRole } from "../role-gains";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
 /**
@@ -34,8 +33,10 @@ export interface DnsIdentity {
     /** For `irsa` only: the Kubernetes service account that the caller must create. */
     readonly account?: ServiceAccountName;
     readonly dependencies: readonly pulumi.Resource[];
-    /** The role, if the component creates it. */
-    readonly own?: WorkloadRole | undefined;
+    /** For `irsa` only: the subject of that account's tokens. */
+    readonly subject?: string;
+    /** The role's trust policy, if the component creates the role. */
+    readonly trustPolicy?: pulumi.Output<PolicyDocument>;
 }
 
 /**
@@ -55,7 +56,7 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
             const trustPolicy = gate(identity.clusterName).apply((clusterName) =>
                 podIdentityTrustPolicy(clusterName, account),
             );
-            const { roleArn, dependencies, own } = createDnsRole(context, args, trustPolicy);
+            const { roleArn, dependencies } = createDnsRole(context, args, trustPolicy);
             const association = new (aws("eks/podIdentityAssociation").PodIdentityAssociation)(
                 `${context.name}-dns-association`,
                 {
@@ -68,16 +69,22 @@ export function createDnsIdentity(context: BaseContext, args: LetsEncryptArgs): 
                 // EKS refuses a second association for a service account.
                 { parent: context.parent, deleteBeforeReplace: true },
             );
-            return { roleArn, dependencies: [...dependencies, association], own };
+            return { roleArn, dependencies: [...dependencies, association], trustPolicy };
         }
         case "irsa": {
             const account = getDnsServiceAccount(context.name, args, manager);
             const buildTrustPolicy = (arn: string) => irsaTrustPolicy(arn, account);
-            const { roleArn, dependencies, own } =
+            const role =
                 "roleArn" in identity
-                    ? { roleArn: gate(identity.roleArn), dependencies: [], own: undefined }
+                    ? { roleArn: gate(identity.roleArn), dependencies: [] }
                     : createDnsRole(context, args, gate(identity.oidcProviderArn).apply(buildTrustPolicy));
-            return { token: { serviceAccount: account.name, roleArn }, roleArn, account, dependencies, own };
+            const subject = `system:serviceaccount:${account.namespace}:${account.name}`;
+            return {
+                ...role,
+                token: { serviceAccount: account.name, roleArn: role.roleArn },
+                account,
+                subject,
+            };
         }
     }
 }
@@ -105,7 +112,7 @@ function createDnsRole(
     context: BaseContext,
     args: LetsEncryptArgs,
     trustPolicy: pulumi.Output<PolicyDocument>,
-): DnsIdentity & { readonly roleArn: pulumi.Output<string> } {
+) {
     const { parent, permissionsBoundary } = context;
     const role = createRole(aws, context, "dns-role", {
         description: "cert-manager: proofs by DNS in one hosted zone",
@@ -117,5 +124,5 @@ function createDnsRole(
         .all([getPartitionOutput({}, { parent }), args.hostedZoneId])
         .apply(([{ partition }, hostedZoneId]) => buildDnsPolicy(partition, { ...args, hostedZoneId }));
     const rolePolicy = createRolePolicy(aws, context, "dns-policy", role, policy);
-    return { roleArn: role.arn, dependencies: [rolePolicy], own: { trustPolicy } };
+    return { roleArn: role.arn, dependencies: [rolePolicy], trustPolicy };
 }

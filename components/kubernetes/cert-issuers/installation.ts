@@ -16,17 +16,20 @@ import {
 import { renderChart } from "./rendered-chart";
 import type { ParsedIssuersArgs } from "./schema";
 import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
+import type { DnsIdentity } from "./identity";
 
 const RELEASE_SUFFIX = "cert-manager";
 /** A program cannot read `retainOnDelete` from the state, so a release with that option has its own name suffix. */
 const RETAINED_RELEASE_SUFFIX = "cert-manager-retained";
 
-/** Installs or renders the chart. `dependsOn` lists resources that must exist before cert-manager's pods start. */
+/** Installs or renders the chart. */
 export function installCertManager(
     context: BaseContext,
-    { certManager, enableGatewayApi, enableListenerSets }: ParsedIssuersArgs,
-    dependsOn: readonly pulumi.Resource[],
+    { certManager, enableGatewayApi, enableListenerSets, letsEncrypt }: ParsedIssuersArgs,
+    identity: DnsIdentity | undefined,
 ): Installation {
+    // With Pod Identity, EKS gives the role only to pods that start after the Pod Identity association exists.
+    const dependsOn = identity && letsEncrypt?.identity.type === "podIdentity" ? identity.dependencies : [];
     const { gate, manager, isRendering } = context;
     const ownValues = buildChartValues(manager.minor, enableGatewayApi, enableListenerSets);
     // `gate` delays the values until the component's arguments have been validated.

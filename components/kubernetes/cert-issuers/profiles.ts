@@ -1,6 +1,6 @@
 /** Derives an ACME issuer's limits and defaults from its certificate profile (letsencrypt.org/docs/profiles). */
 import type { CertificateDefaults, IssuerLimits } from "../api/issuer";
-import { tryParseDuration } from "../../../provider/shared/duration";
+import { tryParseDuration, DAY_MS } from "../../../provider/shared/duration";
 import type { LetsEncryptArgs } from "./args";
 import type { CertManagerSettings } from "./cert-manager-settings";
 import { spellArgument } from "../../../provider/shared/text/naming";
@@ -14,7 +14,6 @@ const PROFILE_LIFETIMES = new Map([
     ["tlsserver", { longest: "45d", shortest: "45d" }],
     ["shortlived", { longest: "160h", shortest: "160h" }],
 ]);
-const TEN_DAYS_MS = 10 * 86_400_000;
 
 /** Checks whether an ACME directory URL belongs to Let's Encrypt. Undefined means the default: Let's Encrypt. */
 export function isLetsEncrypt(server: string | undefined): boolean {
@@ -48,7 +47,7 @@ export function getAcmeCertificateDefaults(
     { minor }: Pick<CertManagerSettings, "minor">,
 ): CertificateDefaults | undefined {
     if (minor < 17) return undefined;
-    return { renewBeforePercentage: toMilliseconds(leafLifetime ?? "90d") < TEN_DAYS_MS ? 50 : 33 };
+    return { renewBeforePercentage: toMilliseconds(leafLifetime ?? "90d") < 10 * DAY_MS ? 50 : 33 };
 }
 
 /** Returns an error message if the profile cannot be used at Let's Encrypt. */

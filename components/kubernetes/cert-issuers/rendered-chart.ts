@@ -6,8 +6,8 @@ import { report } from "../../shared/pulumi/warn";
 import { NO_SUBSTITUTION } from "../alerts";
 import type { BaseContext } from "./context";
 import { kubernetes } from "./kubernetes";
-import type { ChartLocation } from "./cert-manager-settings";
 import { spellArgument } from "../../../provider/shared/text/naming";
+import type { locateChart } from "./cert-manager-settings";
 
 /** Helm assumes Kubernetes 1.20 by default, which the chart rejects. This value does not affect the manifests. */
 const KUBERNETES_VERSION = "1.34.0";
@@ -28,7 +28,7 @@ class ChartResource extends pulumi.CustomResource {}
 
 export async function renderChart(
     { name, parent, manager: certManager, guard }: BaseContext,
-    location: pulumi.Output<ChartLocation>,
+    location: pulumi.Output<ReturnType<typeof locateChart>>,
     values: pulumi.Output<object>,
 ): Promise<readonly pulumi.Resource[]> {
     const knownValues = await valueIfKnown(values);

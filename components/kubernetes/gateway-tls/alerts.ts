@@ -1,7 +1,7 @@
 /** Builds the Prometheus alert rules of GatewayTls from cert-manager's certificate metrics. */
 import { selectSeries, resolveSeverities, type AlertGroup, type AlertRuleArgs } from "../alerts";
 import type { MonitoredCertificate } from "./certificates";
-import type { CommonSettings } from "./manifests";
+import type { RouteParent } from "./manifests";
 
 /**
  * The renewal window runs from a certificate's renewal time to its expiry. A warning fires once this fraction of the
@@ -11,7 +11,7 @@ const WINDOW_FRACTION = 0.25;
 
 /** Builds alerts that fire when a certificate is missing or not ready, is overdue for renewal, or expires soon. */
 export function buildCertificateAlerts(
-    { namespace, gatewayName }: Pick<CommonSettings, "namespace" | "gatewayName">,
+    { namespace, gatewayName }: Pick<RouteParent, "namespace" | "gatewayName">,
     { secretName, hostNames }: MonitoredCertificate,
     alerts: AlertRuleArgs,
 ): AlertGroup {

@@ -5,7 +5,6 @@ import type { CheckFailure } from "../../../provider/engine/resource";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import { refuseArgument } from "../../shared/pulumi/guard";
-import type { DeployedContext } from "../../shared/children/context";
 import { isRenderingYaml } from "../../shared/kubernetes/rendering";
 import { inform, warnNow } from "../../shared/pulumi/warn";
 import {
@@ -22,21 +21,12 @@ import {
     buildDefaultCertificate,
     readReferencedNames,
     type ObjectInputs,
-    type InputContext,
 } from "./inputs";
 import { getDefaultSecretName, getListenerSecretName, getSharedSecretName, isManaged } from "./listeners";
 import { decideWait } from "./secret-moves";
-import type { GatewayPlan } from "./plan";
-import { declareObject, type DeclaredObject, type OwningComponent } from "./resources";
+import { declareObject, type DeclaredObject, type GatewayContext } from "./resources";
 import { getIssuer } from "./secrets";
 import { nameArgument, spellArgument } from "../../../provider/shared/text/naming";
-
-export interface CertificateContext extends OwningComponent, InputContext {
-    /** The component's state from the last deployment. Its `guard` fails the run if a callback throws. */
-    readonly deployed: DeployedContext;
-    /** The validated manifests, or undefined in a preview with unknown arguments. */
-    readonly plan: Promise<GatewayPlan | undefined>;
-}
 
 export interface DeclaredCertificate {
     readonly resource: DeclaredObject;
@@ -76,7 +66,7 @@ export function checkModes(args: GatewayTlsArgs, resolved: GatewayTlsArgs): read
     );
 }
 
-export function declareCertificates(context: CertificateContext): readonly DeclaredCertificate[] {
+export function declareCertificates(context: GatewayContext): readonly DeclaredCertificate[] {
     const { args } = context;
     const gatewayName = valueIfKnown(pulumi.output(context.gatewayName));
     const managed = args.listeners.filter(isManaged);
@@ -107,25 +97,25 @@ export function declareCertificates(context: CertificateContext): readonly Decla
     return sources.map((source) => declareCertificate(context, source));
 }
 
-function declareCertificate(context: CertificateContext, source: CertificateSource): DeclaredCertificate {
-    const { args, name, component, deployed } = context;
+function declareCertificate(context: GatewayContext, source: CertificateSource): DeclaredCertificate {
+    const { args, name, parent } = context;
     const { metadata, spec } = source.inputs;
     const waitDecision = (async () => {
         const [plan, children, secretName, namespace, waitForCertificates] = await Promise.all([
             context.plan,
-            deployed.readChildren(),
+            context.readChildren(),
             valueIfKnown(metadata.name),
             valueIfKnown(metadata.namespace),
             valueIfKnown(pulumi.output(source.issuer.waitForCertificates)),
         ]);
         const decision = decideWait(children, plan, {
             secretName,
-            waitForReady: (await isRenderingYaml(component)) ? false : args.waitForReady,
+            waitForReady: (await isRenderingYaml(parent)) ? false : args.waitForReady,
             waitForCertificates,
         });
         const certificateRef = { kind: "Certificate", name: secretName ?? "", namespace };
         if (decision.logsWait && !pulumi.runtime.isDryRun())
-            inform(describeWait(certificateRef, args), component);
+            inform(describeWait(certificateRef, args), parent);
         return { ...decision, object: certificateRef };
     })();
     const annotations = pulumi.output(
@@ -143,11 +133,11 @@ function declareCertificate(context: CertificateContext, source: CertificateSour
         const problem = `The Certificate "${object.name}" was not ready when Pulumi last read it`;
         const remedy = `\`${formatDescribeCommand(object)}\` says why. ${describeRetry(object)} Once it is ready, run \`pulumi up --refresh\`.`;
         if (!blocksGateway) {
-            warnNow(`${problem}, so the certificate in its secret may expire. ${remedy}`, component);
+            warnNow(`${problem}, so the certificate in its secret may expire. ${remedy}`, parent);
             return;
         }
         const reason = `${problem}, so the Gateway stays as it is. ${remedy} To update the Gateway without waiting, set ${nameArgument("waitForReady", "false")}.`;
-        await refuseArgument(deployed, "waitForReady", reason);
+        await refuseArgument(context, "waitForReady", reason);
     });
     return { resource, usable };
 }
@@ -159,9 +149,6 @@ const liveMetadataSchema = z.object({ uid: z.string() });
  * out and the stack is then refreshed, the Kubernetes provider does not wait for the Certificate again.
  */
 async function isUnready(resource: DeclaredObject): Promise<boolean> {
-    const [metadata, status] = await Promise.all([
-        valueIfKnown(resource.metadata),
-        valueIfKnown(resource.status),
-    ]);
+    const [metadata, status] = await Promise.all([resource.metadata, resource.status].map(valueIfKnown));
     return liveMetadataSchema.safeParse(metadata).success && !isReady(status);
 }

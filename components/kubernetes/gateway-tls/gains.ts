@@ -4,8 +4,7 @@ import { parseDuration } from "../../../provider/shared/duration";
 import { readGateway } from "../../../provider/kubernetes/gateways";
 import type { Comparison } from "../../../provider/shared/access/settings";
 import { compareObjects } from "../../shared/grants/differences";
-import type { ListSettings, Setting } from "../../shared/access/gains";
-import type { Context } from "../../shared/children/context";
+import { reportGains, compareWithChildren, type ListSettings, type Setting } from "../../shared/access/gains";
 import { readPlannedChildren } from "../../shared/state/planned-children";
 import { readLifetime, readPairs, readText } from "../../shared/access/setting-values";
 import type { CertificateArgs } from "./args";
@@ -15,6 +14,7 @@ import { isManaged } from "./listeners";
 import { resolveTiming } from "./renewal";
 import { groupRedirects } from "./routes";
 import { getIssuer } from "./secrets";
+import type { GatewayContext } from "./resources";
 
 const toAnnotatedDuration = (annotations: unknown): unknown =>
     Reflect.get(new Object(annotations), "cert-manager.io/duration");
@@ -31,10 +31,13 @@ const INTERNAL = {
     ...EXPOSED,
 };
 
+export function reportGatewayGains(context: GatewayContext, args: GatewayTlsSettings): void {
+    const hosts = { findGains: () => compareHosts(context) };
+    reportGains(context, hosts, compareWithChildren(context, compareGateway(args)));
+}
+
 /** A first deployment has nothing to compare with. */
-export async function compareHosts(
-    context: Pick<Context, "name" | "parent" | "readChildren">,
-): Promise<Comparison> {
+async function compareHosts(context: GatewayContext): Promise<Comparison> {
     const children = await context.readChildren();
     const before = children.filter(({ suffix }) => suffix === "gateway" || suffix === "listeners");
     if (before.length === 0) return {};
@@ -46,7 +49,7 @@ export async function compareHosts(
     return compareObjects({ before, after: after.flat() }, ["metadata", "spec"], readGateway);
 }
 
-export function compareGateway(args: GatewayTlsSettings): ListSettings {
+function compareGateway(args: GatewayTlsSettings): ListSettings {
     const { certificates, annotations, infrastructure, parentGateway: parent } = args;
     const listeners = args.listeners.filter(isManaged);
     const [redirect] = groupRedirects(args);

@@ -2,11 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { compareWithChildren, reportGains } from "../../shared/access/gains";
 import { isUpserting } from "../../shared/kubernetes/existing-objects";
 import { checkWhenKnown, createInputGate } from "../../shared/pulumi/guard";
 import { readObjectName, assertSafeRename } from "../../shared/children/labels";
-import type { DeployedContext } from "../../shared/children/context";
+import type { DeployedContext, Context } from "../../shared/children/context";
 import { isRenderingYaml } from "../../shared/kubernetes/rendering";
 import { report, warn } from "../../shared/pulumi/warn";
 import type { GatewayTlsArgs } from "./args";
@@ -14,7 +13,6 @@ import {
     checkModes,
     checkReferencedNames,
     declareCertificates,
-    type CertificateContext,
     type DeclaredCertificate,
 } from "./certificate-resources";
 import { checkAssumedLimits } from "./checks/certificate-changes";
@@ -24,21 +22,24 @@ import { reviewAnnotatedSecrets, reviewServedHosts } from "./checks/served-hosts
 import { checkClassChange } from "./controller/class-change";
 import { isStatusRead } from "./controller/status-reader";
 import { verifyWithController, type ControlledObject } from "./controller/verify";
-import { compareGateway, compareHosts } from "./gains";
 import {
     buildAlerts,
     buildGateway,
     buildRedirect,
     buildRoute,
     listSecretNames,
+    listHostNames,
     type ObjectInputs,
 } from "./inputs";
 import { findRenameWarnings } from "./secret-moves";
 import { planGateway, type GatewayPlan } from "./plan";
-import { declareObject, type OwningComponent } from "./resources";
+import { declareObject, type GatewayContext } from "./resources";
 import { getRouteKind, groupRedirects, type RouteKind } from "./routes";
 import { createGatewaySchema } from "./schema";
 import { Component } from "../../shared/component";
+import type { DeployedChild } from "../../shared/state/find-deployment";
+import { reportGatewayGains } from "./gains";
+import type { GatewayTlsSettings } from "./checks/gateway-schema";
 
 /** The warning for a user who sets `retainOnDelete` on the component. */
 const RETAINED_ROUTES_WARNING =
@@ -64,81 +65,74 @@ export class GatewayTls extends Component {
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
-        const owner = { component: this, name, args: settings };
-        const { readChildren, ...childContext } = this.createChildContext(settings);
-        const deployed = {
-            ...childContext,
-            readChildren: async () => (await readChildren()).filter((child) => !isStatusRead(child)),
-        };
-        const plan = validateAndPlan(owner, deployed);
-        // `gate` delays an input until validation has passed.
-        const gate = createInputGate(plan);
-        const gatewayName = settings.gatewayName ?? name;
-        const context = { ...owner, gatewayName, gate, deployed, plan };
+        const childContext = this.createChildContext(settings);
+        const context = checkChanges(childContext, settings);
         const certificates = declareCertificates(context);
         const gateway = declareGateway(context, certificates);
         const routes = declareRoutes(context, gateway.resource);
-        const hosts = { findGains: () => compareHosts(deployed) };
-        reportGains(deployed, hosts, compareWithChildren(deployed, compareGateway(settings)));
-        const afterVerification = createInputGate(
-            verifyWithController(context, { gateway, routes, certificates, readChildren }),
+        reportGatewayGains(context, settings);
+        const verified = verifyWithController(
+            context,
+            { gateway, routes, certificates },
+            childContext.readChildren,
         );
         if (settings.alerts !== undefined)
-            declareObject(owner, "alerts", "PrometheusRule", buildAlerts(context, settings.alerts));
-        this.gatewayName = gate([gatewayName, gateway.resource.urn] as const).apply(([value]) => value);
+            declareObject(context, "alerts", "PrometheusRule", buildAlerts(context, settings.alerts));
+
+        this.gatewayName = gateway.name;
         this.namespace = pulumi.output(settings.namespace);
         this.secretNames = listSecretNames(context);
-        this.hostNames = gate(settings.listeners.flatMap(({ hostname }) => hostname ?? [])).apply(
-            (hostNames) => [...new Set(hostNames)],
-        );
+        this.hostNames = listHostNames(context);
+        // The gate keeps the program running, and the component unfinished, until the controller has answered.
         this.registerOutputs({
             ...this.collectOutputs(),
-            // Keeps the program running, and the component unfinished, until the controller has answered.
-            gatewayName: afterVerification(this.gatewayName),
+            gatewayName: createInputGate(verified)(gateway.name),
         });
     }
 }
 
-/**
- * Compares the arguments with the last deployment, and returns the planned Kubernetes objects.
- * `claimObjects` rejects objects that another component declares.
- */
-function validateAndPlan(
-    { component, name, args }: OwningComponent,
-    deployed: DeployedContext,
-): Promise<GatewayPlan | undefined> {
-    const planned = checkWhenKnown(deployed.guard, args, (resolvedArgs) => {
+/** Starts the checks, and returns the context whose `gate` delays an input until they have passed. */
+function checkChanges(context: Context, args: GatewayTlsSettings): GatewayContext {
+    const { name, parent, guard } = context;
+    const readChildren = async () => (await context.readChildren()).filter((child) => !isStatusRead(child));
+    const deployed = { ...context, readChildren };
+    const planned = checkWhenKnown(guard, args, (resolvedArgs) => {
         const plan = planGateway(name, resolvedArgs);
         throwIfFailures("GatewayTls", name, checkModes(args, resolvedArgs));
-        claimObjects(component, name, plan);
+        claimObjects(parent, name, plan);
         return plan;
     });
+    const plan = Promise.all([planned, readChildren()]).then((known) => reviewPlan(deployed, args, ...known));
+    return { ...deployed, args, gatewayName: args.gatewayName ?? name, gate: createInputGate(plan), plan };
+}
+
+/** Compares the planned objects with the last deployment, and returns the plan if it passes. */
+async function reviewPlan(
+    context: Context,
+    args: GatewayTlsSettings,
+    plan: GatewayPlan | undefined,
+    children: readonly DeployedChild[],
+) {
+    const { name, parent, guard } = context;
     const refuse = (failures: readonly CheckFailure[]) =>
-        deployed.guard(() => {
+        guard(() => {
             throwIfFailures("GatewayTls", name, failures);
         });
-    return Promise.all([planned, deployed.readChildren()]).then(async ([plan, children]) => {
-        if (args.gatewayName === undefined) await rejectGatewayRename(deployed, args);
-        await refuse([...checkReferencedNames(args), ...checkRedirectChange(children, args)]);
-        if (plan === undefined) {
-            if (children.length > 0)
-                report({ warnings: [{ text: UNKNOWN_WARNING, kind: "unknown" }] }, component);
-            return undefined;
-        }
-        const isRendering = await isRenderingYaml(component);
-        const reviews = [
-            reviewAnnotatedSecrets(children, plan, isRendering || (await isUpserting(component))),
-            reviewServedHosts(children, plan, isRendering ? false : args.waitForReady),
-        ];
-        await refuse([...reviews.flatMap(({ failures }) => failures), ...checkAssumedLimits(children, plan)]);
-        const warnings = [
-            ...plan.warnings,
-            ...reviews.flatMap((review) => review.warnings),
-            ...findRenameWarnings(children, plan),
-        ];
-        for (const warning of warnings) warn(warning, component);
-        return plan;
-    });
+    if (args.gatewayName === undefined) await rejectGatewayRename(context, args);
+    await refuse([...checkReferencedNames(args), ...checkRedirectChange(children, args)]);
+    if (plan === undefined) {
+        if (children.length > 0) report({ warnings: [{ text: UNKNOWN_WARNING, kind: "unknown" }] }, parent);
+        return undefined;
+    }
+    const isRendering = await isRenderingYaml(parent);
+    const reviews = [
+        reviewAnnotatedSecrets(children, plan, isRendering || (await isUpserting(parent))),
+        reviewServedHosts(children, plan, isRendering ? false : args.waitForReady),
+    ];
+    await refuse([...reviews.flatMap(({ failures }) => failures), ...checkAssumedLimits(children, plan)]);
+    const warnings = [plan, ...reviews].flatMap((each) => each.warnings);
+    for (const warning of [...warnings, ...findRenameWarnings(children, plan)]) warn(warning, parent);
+    return plan;
 }
 
 function getGatewaySuffix({ parentGateway }: GatewayTlsArgs): string {
@@ -155,10 +149,7 @@ function rejectGatewayRename(deployed: DeployedContext, args: GatewayTlsArgs): P
     });
 }
 
-function declareGateway(
-    context: CertificateContext,
-    certificates: readonly DeclaredCertificate[],
-): ControlledObject {
+function declareGateway(context: GatewayContext, certificates: readonly DeclaredCertificate[]) {
     const { args } = context;
     const certificatesUsable = Promise.all(certificates.map(({ usable }) => usable));
     const after = certificates.map(({ resource }) => resource);
@@ -166,14 +157,13 @@ function declareGateway(
     const kind = args.parentGateway === undefined ? "Gateway" : "ListenerSet";
     const gate = createInputGate(Promise.all([context.plan, certificatesUsable, checkClassChange(context)]));
     const inputs = buildGateway({ ...context, gate });
-    const resource = declareObject(context, suffix, kind, inputs, {
-        after,
-        annotationSources: args.annotations,
-    });
-    return { suffix, kind, inputs, resource };
+    const options = { after, annotationSources: args.annotations };
+    const resource = declareObject(context, suffix, kind, inputs, options);
+    const name = context.gate([context.gatewayName, resource.urn] as const).apply(([value]) => value);
+    return { suffix, kind, inputs, resource, name };
 }
 
-function declareRoutes(context: CertificateContext, gateway: pulumi.Resource): readonly ControlledObject[] {
+function declareRoutes(context: GatewayContext, gateway: pulumi.Resource): readonly ControlledObject[] {
     const { args } = context;
     const declare = (suffix: string, kind: RouteKind, inputs: ObjectInputs) => {
         const resource = declareObject(context, suffix, kind, inputs, { after: [gateway] });

@@ -48,12 +48,11 @@ export interface ObjectInputs {
     readonly spec: pulumi.Output<Spec>;
 }
 
-export interface InputContext {
+export interface InputContext extends DeployedContext {
     readonly args: GatewayTlsSettings;
     readonly gatewayName: pulumi.Input<string>;
     /** Wraps a value in an output, like `pulumi.output`, but resolves only after the arguments are validated. */
     readonly gate: InputGate;
-    readonly deployed: Pick<DeployedContext, "readChildren">;
 }
 
 /** Reads one property of an input. For a plain object, the result is known even if other properties are not. */
@@ -161,7 +160,7 @@ function buildCertificate(
     const spec = inputs.apply(async ({ secretName, certificateArgs, issuer, hostnames }) => {
         const hosts = hostnames.map((hostname) => ({ hostname, secretName, hasOwnCertificate: false }));
         const certificate = resolveCertificate(secretName, certificateArgs, issuer, hosts);
-        const key = findKeyToKeep(await context.deployed.readChildren(), certificate) ?? certificate.key;
+        const key = findKeyToKeep(await context.readChildren(), certificate) ?? certificate.key;
         return buildCertificateSpec({ ...certificate, key });
     });
     return { metadata: buildMetadata(context, secretName), spec };
@@ -272,4 +271,10 @@ export function buildAlerts(context: InputContext, alerts: AlertRuleArgs): Objec
 export function listSecretNames(context: InputContext): pulumi.Output<string[]> {
     const secrets = context.args.listeners.map((listener) => resolveSecretNames(context, listener));
     return context.gate(secrets).apply((names) => [...new Set(names.flat())]);
+}
+
+export function listHostNames({ args, gate }: InputContext): pulumi.Output<string[]> {
+    return gate(args.listeners.flatMap(({ hostname }) => hostname ?? [])).apply((names) => [
+        ...new Set(names),
+    ]);
 }

@@ -1,24 +1,19 @@
-/** Builds the manifests of GatewayTls: its Gateway or ListenerSet, cert-manager Certificates and routes. */
+/** Builds the specs of GatewayTls's objects: its Gateway or ListenerSet, cert-manager Certificates and routes. */
 import type * as pulumi from "@pulumi/pulumi";
 import { formatGoDuration } from "../api/durations";
 import { CERT_MANAGER_GROUP } from "../api/issuer";
-import type { KubernetesObject, Metadata } from "../api/object";
+import type { KubernetesObject } from "../api/object";
 import type { CertificateRefArgs, GatewayTlsArgs } from "./args";
 import type { Certificate } from "./certificates";
 import { getPort, REDIRECT_LISTENER, terminatesTls, type Listener } from "./listeners";
 import type { ResolvedRouteArgs, RedirectGroup, RouteKind } from "./routes";
 
-/** The settings that all manifests of one component share. */
-export interface CommonSettings {
+/** The Gateway or ListenerSet that a route attaches to. */
+export interface RouteParent {
+    readonly kind: "Gateway" | "ListenerSet";
     readonly namespace: string;
     readonly gatewayName: string;
-    /** The kind of object that holds the listeners, and that routes attach to. */
-    readonly kind: "Gateway" | "ListenerSet";
-    readonly labels: Readonly<Record<string, string>>;
 }
-
-/** The Gateway or ListenerSet that a route attaches to. */
-export type RouteParent = Omit<CommonSettings, "labels">;
 
 export type Spec = KubernetesObject["spec"];
 
@@ -30,10 +25,6 @@ export function omitIfEmpty<Entries extends object>(entries: Entries | undefined
     return hasValue ? entries : undefined;
 }
 
-function buildMetadata({ namespace, labels }: CommonSettings, name: string): Metadata {
-    return { name, namespace, ...(omitIfEmpty(labels) && { labels }) };
-}
-
 export interface GatewaySettings extends Pick<
     pulumi.Unwrap<GatewayTlsArgs>,
     "gatewayClassName" | "parentGateway" | "allowedListeners" | "infrastructure" | "addresses"
@@ -41,18 +32,6 @@ export interface GatewaySettings extends Pick<
     readonly listeners: readonly (Listener & { readonly secretNames: readonly string[] })[];
     /** The port of the HTTP listener that is added for the redirect, if there is one. */
     readonly redirectPort: number | undefined;
-}
-
-export function buildGatewayManifest(
-    common: CommonSettings,
-    settings: GatewaySettings,
-    annotations: Readonly<Record<string, string>>,
-): KubernetesObject {
-    const metadata = {
-        ...buildMetadata(common, common.gatewayName),
-        ...(omitIfEmpty(annotations) && { annotations }),
-    };
-    return { apiVersion: `${GATEWAY_API}/v1`, kind: common.kind, metadata, spec: buildGatewaySpec(settings) };
 }
 
 export function buildGatewaySpec(settings: GatewaySettings): Spec {
@@ -117,15 +96,6 @@ export function expandAllowed(
         ...(namespaces && { namespaces }),
         ...(omitIfEmpty(selector) && { namespaces: { from: "Selector", selector } }),
         ...(kinds && { kinds }),
-    };
-}
-
-export function buildCertificateManifest(common: CommonSettings, certificate: Certificate): KubernetesObject {
-    return {
-        apiVersion: "cert-manager.io/v1",
-        kind: "Certificate",
-        metadata: buildMetadata(common, certificate.secretName),
-        spec: buildCertificateSpec(certificate),
     };
 }
 

@@ -6,12 +6,7 @@ import { findCertificateWarnings } from "./checks/certificate-warnings";
 import type { KnownSettings } from "./checks/gateway-schema";
 import { findRedirectWarnings } from "./checks/redirects";
 import { describeBinding, findRedirectListener, getRedirectPort } from "./listeners";
-import {
-    buildCertificateManifest,
-    buildGatewayManifest,
-    type CommonSettings,
-    getRedirectName,
-} from "./manifests";
+import { getRedirectName, omitIfEmpty, buildCertificateSpec, buildGatewaySpec } from "./manifests";
 import { getRouteKind, groupRedirects } from "./routes";
 import { assignSecrets, getIssuer } from "./secrets";
 
@@ -36,13 +31,18 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
     const certificates = Object.entries(argsBySecret).map(([secretName, certificateArgs]) =>
         resolveCertificate(secretName, certificateArgs, getIssuer(args), uses),
     );
-    const common: CommonSettings = {
+    const { labels, parentGateway: parent } = args;
+    const buildMetadata = (objectName: string) => ({
+        name: objectName,
         namespace,
-        gatewayName,
-        labels: args.labels ?? {},
-        kind: args.parentGateway === undefined ? "Gateway" : "ListenerSet",
-    };
-    const parent = args.parentGateway;
+        ...(omitIfEmpty(labels) && { labels }),
+    });
+    const buildCertificate = (certificate: Certificate): KubernetesObject => ({
+        apiVersion: "cert-manager.io/v1",
+        kind: "Certificate",
+        metadata: buildMetadata(certificate.secretName),
+        spec: buildCertificateSpec(certificate),
+    });
     const gatewaySettings = {
         ...args,
         parentGateway: parent && { name: parent.name, namespace: parent.namespace ?? namespace },
@@ -53,12 +53,14 @@ export function planGateway(name: string, args: KnownSettings): GatewayPlan {
         redirectPort: findRedirectListener(args) ? undefined : getRedirectPort(args),
     };
     return {
-        gateway: buildGatewayManifest(common, gatewaySettings, annotations),
+        gateway: {
+            apiVersion: "gateway.networking.k8s.io/v1",
+            kind: parent === undefined ? "Gateway" : "ListenerSet",
+            metadata: { ...buildMetadata(gatewayName), ...(omitIfEmpty(annotations) && { annotations }) },
+            spec: buildGatewaySpec(gatewaySettings),
+        },
         certificates: Object.fromEntries(
-            certificates.map((certificate) => [
-                certificate.secretName,
-                buildCertificateManifest(common, certificate),
-            ]),
+            certificates.map((each) => [each.secretName, buildCertificate(each)]),
         ),
         certificateSettings: certificates,
         requests: listRequests(args, secrets),

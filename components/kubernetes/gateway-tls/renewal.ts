@@ -1,7 +1,7 @@
 /** Resolves and validates how long a Gateway's certificate is valid, and when cert-manager renews it. */
 import { formatGoDuration } from "../api/durations";
 import { describeIssuer, getMaxLifetime, isVaultIssuer, type Issuer } from "../api/issuer";
-import { DURATION_FORMAT, tryParseDuration } from "../../../provider/shared/duration";
+import { DURATION_FORMAT, tryParseDuration, HOUR_MS, MINUTE_MS } from "../../../provider/shared/duration";
 import type { CheckFailure } from "../../../provider/engine/resource";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
@@ -19,8 +19,6 @@ export interface CertificateTiming {
     readonly renewBeforePercentage: number | undefined;
 }
 
-const HOUR_MS = 3_600_000;
-const MINUTE_MS = 60_000;
 const DEFAULT_DURATION = 2_160 * HOUR_MS;
 /** Issuers backdate a certificate, Vault by 30s by default, and cert-manager counts that as part of its lifetime. */
 const MAX_BACKDATING = HOUR_MS;

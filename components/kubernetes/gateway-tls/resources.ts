@@ -3,8 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
 import { findDependencies } from "../../shared/pulumi/output-dependencies";
-import type { GatewayTlsSettings } from "./checks/gateway-schema";
-import type { ObjectInputs } from "./inputs";
+import type { ObjectInputs, InputContext } from "./inputs";
+import type { GatewayPlan } from "./plan";
 
 const kubernetes = createKubernetesLoader("GatewayTls");
 
@@ -20,10 +20,10 @@ const API_VERSIONS = {
     PrometheusRule: "monitoring.coreos.com/v1",
 } as const;
 
-export interface OwningComponent {
-    readonly component: pulumi.ComponentResource;
-    readonly name: string;
-    readonly args: GatewayTlsSettings;
+export interface GatewayContext extends InputContext {
+    readonly parent: pulumi.ComponentResource;
+    /** The validated manifests, or undefined in a preview with unknown arguments. */
+    readonly plan: Promise<GatewayPlan | undefined>;
 }
 
 export interface DeclaredObject extends pulumi.CustomResource {
@@ -38,7 +38,7 @@ interface DeclareOptions extends Pick<pulumi.CustomResourceOptions, "aliases" | 
 }
 
 export function declareObject(
-    { component, name, args }: OwningComponent,
+    { parent, name, args }: GatewayContext,
     suffix: string,
     kind: keyof typeof API_VERSIONS,
     inputs: ObjectInputs,
@@ -52,7 +52,7 @@ export function declareObject(
     const resource = new (kubernetes("apiextensions/customResource").CustomResource)(
         `${name}-${suffix}`,
         { apiVersion: API_VERSIONS[kind], kind, ...inputs, status: undefined },
-        { ...options, parent: component, dependsOn },
+        { ...options, parent, dependsOn },
     );
     // A CustomResource has an output for each argument, which is why `status: undefined` is passed above.
     return resource as typeof resource & DeclaredObject;

@@ -4,13 +4,12 @@ import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/acce
 import { createInputGate } from "../../shared/pulumi/guard";
 import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
 import { assertSafeRename, readObjectName } from "../../shared/children/labels";
-import type { DeployedContext } from "../../shared/children/context";
+import type { DeployedContext, Context } from "../../shared/children/context";
 import { noteUnverified } from "../unverified";
 import type { TrustBundleArgs } from "./args";
 import { compareBundle } from "./gains";
-import { buildSources, buildTarget } from "./manifest";
 import { parseRoots } from "./roots";
-import { createBundleSchema } from "./schema";
+import { createBundleSchema, type BundleSettings } from "./schema";
 import { Component } from "../../shared/component";
 import { warnAboutCertificates } from "../../pki/certificate-warnings";
 
@@ -36,34 +35,54 @@ export class TrustBundle extends Component {
         super({ type: "portcullis:index:TrustBundle" }, name, opts);
         const now = new Date();
         const settings = this.parseArgs(args, createBundleSchema(name, now));
-        const { configMapName = name, key, pkcs12Key } = settings;
-        const pem = pulumi.output(settings.roots).apply((roots) => {
-            const parsed = parseRoots(roots, now);
-            warnAboutCertificates(this, "roots", parsed.warnings);
-            return parsed.pem;
-        });
+        const roots = readRoots(this, settings.roots, now);
         const context = this.createChildContext(settings);
-        const comparison = compareWithChildren(context, compareBundle({ ...settings, roots: pem }));
+        const comparison = compareWithChildren(context, compareBundle({ ...settings, roots }));
         const swaps = refuseSwaps(context, comparison, settings.allowLockout);
-        const gate = createInputGate(Promise.all([rejectBundleRename(context, settings), swaps]));
-        const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
-            `${name}-bundle`,
-            {
-                apiVersion: "trust.cert-manager.io/v1alpha1",
-                kind: "Bundle",
-                metadata: { name: gate(configMapName) },
-                spec: { sources: buildSources(pem, settings), target: pulumi.output(buildTarget(settings)) },
-            },
-            { parent: this },
-        );
+        const { bundle, configMapName } = declareBundle(context, settings, roots, swaps);
         reportGains(context, comparison);
-        noteUnverified(context, bundle, { kind: "Bundle", name: configMapName });
-        // Unlike the Bundle's metadata, its URN is known in every preview.
-        this.configMapName = bundle.urn.apply(() => configMapName);
-        this.key = key;
-        this.pkcs12Key = pkcs12Key;
-        this.registerOutputs({ configMapName: this.configMapName, key, pkcs12Key });
+        noteUnverified(context, bundle, { kind: "Bundle", name: settings.configMapName ?? name });
+
+        this.configMapName = configMapName;
+        this.key = settings.key;
+        this.pkcs12Key = settings.pkcs12Key;
+        this.registerOutputs(this.collectOutputs());
     }
+}
+
+function readRoots(
+    component: pulumi.Resource,
+    roots: pulumi.Input<string>,
+    now: Date,
+): pulumi.Output<string> {
+    return pulumi.output(roots).apply((text) => {
+        const { pem, warnings } = parseRoots(text, now);
+        warnAboutCertificates(component, "roots", warnings);
+        return pem;
+    });
+}
+
+function declareBundle(
+    context: Context,
+    args: BundleSettings,
+    roots: pulumi.Output<string>,
+    checked: Promise<void>,
+) {
+    const { configMapName = context.name, includePublicRoots } = args;
+    const gate = createInputGate(Promise.all([rejectBundleRename(context, args), checked]));
+    const sources = [{ inLine: roots }, ...(includePublicRoots === true ? [{ useDefaultCAs: true }] : [])];
+    const bundle = new (kubernetes("apiextensions/customResource").CustomResource)(
+        `${context.name}-bundle`,
+        {
+            apiVersion: "trust.cert-manager.io/v1alpha1",
+            kind: "Bundle",
+            metadata: { name: gate(configMapName) },
+            spec: { sources, target: pulumi.output(buildTarget(args)) },
+        },
+        { parent: context.parent },
+    );
+    // Unlike the Bundle's metadata, its URN is known in every preview.
+    return { bundle, configMapName: bundle.urn.apply(() => configMapName) };
 }
 
 async function rejectBundleRename(deployed: DeployedContext, args: TrustBundleArgs): Promise<void> {
@@ -75,4 +94,22 @@ async function rejectBundleRename(deployed: DeployedContext, args: TrustBundleAr
         read: readObjectName,
         effect: "The ConfigMaps that pods mount would be deleted.",
     });
+}
+
+/** The API server gives each namespace this label, with the namespace's name as its value. */
+const NAME_LABEL = "kubernetes.io/metadata.name";
+
+function buildTarget({ key, pkcs12Key, namespaces, namespaceLabels }: BundleSettings): object {
+    const namespaceSelector = {
+        ...(Object.keys(namespaceLabels).length > 0 && { matchLabels: namespaceLabels }),
+        ...(namespaces !== undefined && {
+            matchExpressions: [{ key: NAME_LABEL, operator: "In", values: namespaces }],
+        }),
+    };
+    return {
+        configMap: { key },
+        // The API server fills in the empty password. Without it here, a refresh could show a difference.
+        ...(pkcs12Key !== undefined && { additionalFormats: { pkcs12: { key: pkcs12Key, password: "" } } }),
+        ...(Object.keys(namespaceSelector).length > 0 && { namespaceSelector }),
+    };
 }

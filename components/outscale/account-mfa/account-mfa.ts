@@ -16,17 +16,12 @@ import { withMaskedSecrets } from "./secrets";
 import { createAccessKeys, prepareTrustedSession, requireTrustedSession } from "./session";
 import type { Setup } from "./setup";
 import { createAccessRules, createFinalProof, createFirstProof, retireDefaultRules } from "./close-account";
-import {
-    trackActiveKeys,
-    trackExposedAuthorities,
-    warnAboutOperator,
-    warnAboutOtherRules,
-    warnAboutSettings,
-} from "./warnings";
+import { trackActiveKeys, trackExposedAuthorities, warnAboutAccount } from "./warnings";
 import { Component } from "../../shared/component";
+import type { Context } from "../../shared/children/context";
 import { createAuthorities } from "./authority";
 import { chooseOperator } from "./operator";
-import { accountSchema } from "./schema";
+import { accountSchema, type AccountSettings } from "./schema";
 import { listValidCertificates, type ValidClientCertificate } from "./outputs/valid-certificates";
 
 /** A client's certificate as the component's output. */
@@ -83,60 +78,49 @@ export class AccountMfa extends Component {
         super({ type: "portcullis:index:AccountMfa" }, name, withMaskedSecrets(name, args, opts));
         validateComponentOptions(this, name, opts);
         const settings = this.parseArgs(args, accountSchema);
-        const context = this.createChildContext(settings);
-        // Hints are extra inputs of the child resources. They give the provider the last finished deployment's outputs.
-        const savedOutputs = readSavedOutputs(this, context.readChildren);
-        const hints = buildSavedOutputHints(
-            this,
-            context,
-            Object.keys(settings.clients ?? {}),
-            opts,
-            savedOutputs,
-        );
-
-        const authorities = settings.clients
-            ? createAuthorities(name, settings.authority, this, hints)
-            : { accepted: [] };
-        const clients = createClients(name, settings.clients ?? {}, authorities, this);
-        const operator = chooseOperator(settings, clients, savedOutputs);
-        const setup: Setup = { name, args: settings, parent: this, authorities, clients, operator };
-        const plan = createPlan(setup, hints, context.readChildren);
+        const setup = createCertificates(this.createChildContext(settings), settings, opts);
+        const plan = createPlan(setup);
         const { caIds, rules } = createAccessRules(setup, plan);
         const sessionBaseline = prepareTrustedSession(setup, plan);
-        const accessKeys = createAccessKeys(setup, plan, sessionBaseline, context);
+        const accessKeys = createAccessKeys(setup, plan, sessionBaseline);
         const firstProof = createFirstProof(setup, plan, rules);
         const retiredRules = retireDefaultRules(setup, plan, firstProof, accessKeys);
         const finalProof = createFinalProof(setup, plan, rules, firstProof, retiredRules);
         const policy = requireTrustedSession(setup, plan, sessionBaseline, accessKeys, finalProof);
         createProfiles(setup, accessKeys, policy ?? finalProof);
-        this.bundles = createBundles(setup);
 
-        this.authorityPems = pulumi.output(authorities.accepted.map((ca) => ca.certificatePem));
+        this.bundles = createBundles(setup);
+        this.authorityPems = pulumi.output(setup.authorities.accepted.map((ca) => ca.certificatePem));
         this.caIds = pulumi.output(caIds);
         this.ruleIds = pulumi.output(Object.fromEntries(rules.map((rule) => [rule.name, rule.ruleId])));
-        this.certificates = toCertificatesOutput(clients);
-        this.validCertificates = listValidCertificates(setup, plan.certificateList, savedOutputs);
+        this.certificates = toCertificatesOutput(setup.clients);
+        this.validCertificates = listValidCertificates(setup, plan.certificateList);
         this.accessKeys = toAccessKeysOutput(accessKeys);
         this.otherRules = finalProof.otherRules;
-        warnAboutOtherRules(this.otherRules, settings.knownRules ?? [], this);
-        warnAboutSettings(this);
-        warnAboutOperator(setup);
-        reportCredentialChanges(setup, context.readChildren, savedOutputs);
-        // The secret outputs are not registered: the children's states already contain them.
-        const { authorityPems, ruleIds, otherRules, validCertificates } = this;
-        const activeKeys = trackActiveKeys(settings);
-        const exposedAuthorities = trackExposedAuthorities(setup, savedOutputs);
-        const outputs = {
-            activeKeys,
-            exposedAuthorities,
-            authorityPems,
-            caIds: this.caIds,
-            ruleIds,
-            otherRules,
-            validCertificates,
-        };
-        this.registerOutputs(buildOutputsToSave(outputs, setup, finalProof, savedOutputs));
+        warnAboutAccount(setup, this.otherRules);
+        reportCredentialChanges(setup);
+        this.registerOutputs(buildOutputsToSave(selectStoredOutputs(this, setup), setup, finalProof));
     }
+}
+
+/** Declares the authorities and the clients' certificates, and chooses the one that Pulumi presents. */
+function createCertificates(context: Context, args: AccountSettings, opts: pulumi.ResourceOptions): Setup {
+    const { name, parent } = context;
+    const savedOutputs = readSavedOutputs(parent, context.readChildren);
+    const hints = buildSavedOutputHints(parent, context, Object.keys(args.clients ?? {}), opts, savedOutputs);
+    const authorities = args.clients
+        ? createAuthorities(name, args.authority, parent, hints)
+        : { accepted: [] };
+    const clients = createClients(name, args.clients ?? {}, authorities, parent);
+    const operator = chooseOperator(args, clients, savedOutputs);
+    return { ...context, args, savedOutputs, hints, authorities, clients, operator };
+}
+
+/** Leaves out the secret outputs, which the children's states already contain. */
+function selectStoredOutputs(component: AccountMfa, setup: Setup): pulumi.Inputs {
+    const { authorityPems, caIds, ruleIds, otherRules, validCertificates } = component;
+    const [activeKeys, exposedAuthorities] = [trackActiveKeys(setup.args), trackExposedAuthorities(setup)];
+    return { activeKeys, exposedAuthorities, authorityPems, caIds, ruleIds, otherRules, validCertificates };
 }
 
 function toCertificatesOutput(clients: readonly Client[]): AccountMfa["certificates"] {

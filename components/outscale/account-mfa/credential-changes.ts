@@ -14,26 +14,22 @@ import { readIssuedCertificates } from "../../../provider/pki/clients/stored-cli
 import { fingerprintKey } from "../../../provider/pki/valid-certificates";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
+import { tryOrUndefined } from "../../../provider/shared/errors";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import type { DeployedChild, ReadChildren } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import { report } from "../../shared/pulumi/warn";
 import { listGenerations } from "./authority";
-import { findPolicy, isSessionDeployed, wantsSession } from "./outputs/pending-session";
-import type { RawSavedOutputs } from "./outputs/saved-outputs";
-import type { Setup } from "./setup";
+import { isSessionDeployed, wantsSession } from "./outputs/pending-session";
+import type { Setup, RawSavedOutputs } from "./setup";
 
 type Outputs = DeployedChild["outputs"];
 type Deployed = ReadonlyMap<string, Outputs>;
 
-export function reportCredentialChanges(
-    setup: Setup,
-    readChildren: ReadChildren,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
-): void {
+export function reportCredentialChanges(setup: Setup): void {
     if (!pulumi.runtime.isDryRun()) return;
     keepRunning(async () => {
         // If the state cannot be read, the plan fails with that reason.
-        const last = await Promise.all([readChildren(), savedOutputs]).catch(() => undefined);
+        const last = await Promise.all([setup.readChildren(), setup.savedOutputs]).catch(() => undefined);
         if (last === undefined) return;
         const [children, saved] = last;
         const deployed = new Map(children.map(({ suffix, outputs }) => [suffix, outputs]));
@@ -119,14 +115,10 @@ async function listClientChanges(
 
 /** Returns undefined for what is not known, or invalid, which the provider reports. */
 function readKey(pem: unknown, isCertificate: boolean): string | undefined {
-    try {
-        if (typeof pem !== "string") return undefined;
-        return fingerprintKey(
-            isCertificate ? parseCertificate(pem).publicKey : readStoredPublicKey(pem, "csrPem"),
-        );
-    } catch {
-        return undefined;
-    }
+    if (typeof pem !== "string") return undefined;
+    return tryOrUndefined(() =>
+        fingerprintKey(isCertificate ? parseCertificate(pem).publicKey : readStoredPublicKey(pem, "csrPem")),
+    );
 }
 
 function describeLongerValidity(
@@ -181,7 +173,7 @@ async function listSessionChanges(
 ): Promise<readonly KeyChange[]> {
     const [who, policy, keyPolicy] = [
         "every access key",
-        findPolicy(children),
+        findOutputs(children, "policy"),
         args.trustedSession ?? args.expiringKeys,
     ];
     const without = "without a certificate, for calls that do not manage access";

@@ -2,23 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { acceptsCertificate } from "../../../provider/outscale/certificates/admission";
 import { ANY_IPV4 } from "../../../provider/shared/ranges";
-import type { PresentedCertificateArgs } from "../../../provider/outscale/classes/shared";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { isDeferred } from "../../shared/arguments/type-guards";
 import type { CertificateRuleArgs } from "./args";
 import type { Client } from "./clients";
-import { findLastOperator, type RawSavedOutputs } from "./outputs/saved-outputs";
+import { findLastOperator } from "./outputs/saved-outputs";
 import { findOperator, isProtectedClient } from "./references";
 import type { AccountSettings } from "./schema";
-
-export interface Operator {
-    /** The operator's certificates, newest first; undefined if Pulumi has no client's private key. */
-    readonly credentials: pulumi.Input<PresentedCertificateArgs[]> | undefined;
-    /** The argument that has the certificate and its key. */
-    readonly argument?: pulumi.Input<string>;
-    /** The operator's name, if every rule lists only other common names. */
-    readonly refusedName?: string;
-}
+import type { RawSavedOutputs, Operator } from "./setup";
 
 /** How widely the rules admit a client. Lower is better. */
 const RANK = { fromAnywhere: 0, perhapsFromAnywhere: 1, fromSomewhere: 2, fromNowhere: 3 };

@@ -4,7 +4,6 @@ import { canRunProviders } from "../../../provider/engine/classes/engine";
 import { ApiAccessPlan } from "../../../provider/outscale/classes/api-access-plan";
 import type { DeclaredRuleArgs } from "../../../provider/outscale/classes/api-access-proof";
 import type { ProtectedIdentityArgs, SharedArgs } from "../../../provider/outscale/classes/shared";
-import type { ReadChildren } from "../../shared/state/find-deployment";
 import {
     describePendingSession,
     hasOwnSecureMode,
@@ -14,7 +13,7 @@ import {
 } from "./outputs/pending-session";
 import { buildProtectedIdentities } from "./clients";
 import { HIDE_DIFFS } from "./options";
-import { withHints, type HintArgs } from "./hints";
+import { withHints } from "./hints";
 import {
     listDefaultRules,
     isAuthorityManaged,
@@ -46,8 +45,8 @@ export interface Plan {
 }
 
 /** Declares the plan. Other resources find it by name, and read its protected identities and client certificates. */
-export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChildren): Plan {
-    const { name, args, parent, authorities, clients, operator } = setup;
+export function createPlan(setup: Setup): Plan {
+    const { name, args, parent, authorities, clients, operator, hints, readChildren } = setup;
     // The operator is the client that Pulumi authenticates as.
     const { credentials, argument = "operator" } = operator;
     const names = nameInputs({ "clientCertificates[0]": argument });
@@ -56,7 +55,7 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
     const managedRules = buildManagedRules(args, authorities.accepted, clients);
     const defaultRules = listDefaultRules(args);
     // For each default rule that the user keeps, declare a resource that reads the rule's id and IP ranges.
-    const keptRules = recordKeptRules(name, defaultRules, certificateArgs, parent, hints);
+    const keptRules = recordKeptRules(setup, defaultRules, certificateArgs);
     // The plan takes rules without ids, because its check never calls the API.
     const plannedKeptRules = keptRules.map(({ ruleId: _ruleId, ...rule }) => rule);
     const inputs = {
@@ -97,21 +96,15 @@ export function createPlan(setup: Setup, hints: HintArgs, readChildren: ReadChil
         hadSecureMode: deployed?.then(hasOwnSecureMode),
         secureMode: deployed?.then((children) => planSecureMode(args, children)),
     };
-    const planHints = {
-        ...hints,
-        plan: { ...buildPlanHints(args, managedRules), keylessClients, ...sessionHints },
-    };
-    const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, planHints), {
-        parent,
-        ...HIDE_DIFFS,
-    });
-    const childOpts = { parent, dependsOn: [resource] };
+    const plan = { ...buildPlanHints(args, managedRules), keylessClients, ...sessionHints };
+    const opts = { parent, ...HIDE_DIFFS };
+    const resource = new ApiAccessPlan(`${name}-plan`, withHints(inputs, { ...hints, plan }), opts);
     return {
         managedRules,
         keptRules,
         protect: protectedIdentities,
         certificateArgs,
-        childOpts,
+        childOpts: { parent, dependsOn: [resource] },
         certificateList: pulumi.output<unknown>(Reflect.get(resource, "certificateList")),
     };
 }

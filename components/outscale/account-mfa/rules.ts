@@ -14,8 +14,9 @@ import type { CertificateRuleArgs } from "./args";
 import type { AcceptedAuthority } from "./authority";
 import type { Client } from "./clients";
 import { UNPROTECTED } from "./options";
-import { withHints, type HintArgs } from "./hints";
+import { withHints } from "./hints";
 import type { AccountSettings } from "./schema";
+import type { Setup } from "./setup";
 
 /** A rule that the component creates. */
 export interface ManagedRule {
@@ -126,11 +127,9 @@ export function listDefaultRules(args: AccountSettings): readonly DefaultRule[] 
 
 /** Records the default rules that are kept, so that the lock-out checks can take them into account. */
 export function recordKeptRules(
-    name: string,
+    { name, parent, hints }: Setup,
     rules: readonly DefaultRule[],
     certificateArgs: Pick<SharedArgs, "clientCertificates">,
-    parent: pulumi.Resource,
-    hints: HintArgs,
 ): readonly DeclaredRuleArgs[] {
     const rulesToKeep = rules.filter((rule) => rule.isKept);
     return rulesToKeep.map(({ suffix, criteria }) => {

@@ -7,7 +7,6 @@ import { AccessKey } from "../../../provider/outscale/classes/access-key";
 import { ApiAccessPolicy } from "../../../provider/outscale/classes/api-access-policy";
 import { KeyAudit, type AccountRecord } from "../../../provider/outscale/classes/key-audit";
 import { createLabelAliases } from "../../shared/children/labels";
-import type { DeployedContext } from "../../shared/children/context";
 import { withHints } from "./hints";
 import { wantsSession } from "./outputs/pending-session";
 import type { Plan } from "./plan";
@@ -40,13 +39,13 @@ export function prepareTrustedSession(
 }
 
 export function createAccessKeys(
-    { name, args }: Setup,
+    setup: Setup,
     { childOpts }: Plan,
     baseline: SessionBaseline | undefined,
-    context: DeployedContext,
 ): ReadonlyMap<string, AccessKey> {
+    const { name, args } = setup;
     // An adopted key whose label is renamed would otherwise be deactivated under the old one.
-    const findAliases = createLabelAliases(context, {
+    const findAliases = createLabelAliases(setup, {
         property: "accessKeys",
         values: Object.fromEntries(
             Object.entries(args.accessKeys).flatMap(([label, { adoptId }]) =>

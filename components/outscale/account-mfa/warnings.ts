@@ -10,14 +10,24 @@ import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { warn, warnNow } from "../../shared/pulumi/warn";
 import { locatePage } from "../../../provider/shared/manual";
 import type { AccountMfaArgs } from "./args";
-import type { RawSavedOutputs } from "./outputs/saved-outputs";
 import { isAuthorityManaged } from "./rules";
 import type { AccountSettings } from "./schema";
 import type { Setup } from "./setup";
 import { nameArgument } from "../../../provider/shared/text/naming";
 
+export function warnAboutAccount(
+    { args, parent, operator }: Setup,
+    otherRules: pulumi.Output<unknown>,
+): void {
+    warnAboutOtherRules(otherRules, args.knownRules ?? [], parent);
+    warnAboutSettings(parent);
+    if (operator.refusedName === undefined) return;
+    const message = `Pulumi would present the certificate of "${operator.refusedName}", which no rule admits. Add its common name to a rule's ${nameArgument("cns")}, or \`pulumi up\` only works from an address that needs no certificate.`;
+    warn(message, parent);
+}
+
 /** Warns in previews about problems that can be found without credentials or API calls. */
-export function warnAboutSettings(component: pulumi.Resource): void {
+function warnAboutSettings(component: pulumi.Resource): void {
     if (!pulumi.runtime.isDryRun()) return;
     // The stack's settings apply neither to an explicit provider nor to the mocks' account.
     const hasOwnSettings =
@@ -25,13 +35,6 @@ export function warnAboutSettings(component: pulumi.Resource): void {
     // An inline program sees neither the environment nor the folder of its providers.
     if (hasOwnSettings || isInlineProgram()) return;
     for (const message of collectSettingsWarnings(readStackSetting)) warnNow(message, component);
-}
-
-/** Warns if no rule names the operator. */
-export function warnAboutOperator({ operator: { refusedName }, parent }: Setup): void {
-    if (refusedName === undefined) return;
-    const message = `Pulumi would present the certificate of "${refusedName}", which no rule admits. Add its common name to a rule's ${nameArgument("cns")}, or \`pulumi up\` only works from an address that needs no certificate.`;
-    warn(message, parent);
 }
 
 /** Warns about API access rules that the program does not manage, except those in `knownRules`. */
@@ -69,10 +72,9 @@ export function trackActiveKeys({ accessKeys }: AccountSettings): pulumi.Output<
  * stack. Such an authority stays exposed after its key has moved to a file, because earlier states keep the key.
  * @returns the exposed authorities, to save for the next run: generations by number, others by key identifier
  */
-export function trackExposedAuthorities(
-    { args, authorities: { accepted, issuer }, clients, parent }: Setup,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
-): pulumi.Output<string[]> {
+export function trackExposedAuthorities(setup: Setup): pulumi.Output<string[]> {
+    const { args, clients, parent, savedOutputs } = setup;
+    const { accepted, issuer } = setup.authorities;
     if (issuer === undefined) return pulumi.output([]);
     const isMade = isAuthorityManaged(args);
     const ids = accepted.map(({ label, certificatePem }) =>

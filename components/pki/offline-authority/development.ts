@@ -24,10 +24,6 @@ type IssuerChain = Readonly<Record<"issuer" | "intermediate" | "root", string>>;
 /** Signs the CSR of a CA within Vault. */
 export type SignIssuer = (request: pulumi.Output<string>) => pulumi.Output<IssuerChain>;
 
-export interface DevelopmentHierarchy extends Required<Hierarchy> {
-    readonly signIssuer: SignIssuer;
-}
-
 interface Owner {
     readonly parent: pulumi.Resource;
     /** What needs @pulumi/tls, for the error if it is not installed. */
@@ -47,7 +43,7 @@ export function createDevelopmentHierarchy(
     name: string,
     args: OfflineAuthorityArgs,
     { parent, kind, subjectPrefix }: Owner,
-): DevelopmentHierarchy {
+): Required<Hierarchy> & { readonly signIssuer: SignIssuer } {
     const tls = loadTls(kind);
     const childOptions = { parent };
     const { intermediate, server, organization, country } = args;

@@ -9,6 +9,8 @@ import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
 import type { SignedArgs } from "./args";
 
+type Certificates = SignedCertificates["certificates"];
+
 /** The text of each file, PEM. Everything is public except `vault-key.pem`. */
 export interface AuthorityFiles {
     /** The root's certificate. Give clients the output `roots` instead, which has both during a change of root. */
@@ -40,9 +42,8 @@ export interface AuthorityTls {
 
 /** Builds the files. Their contents resolve only after the certificates have passed validation. */
 export function buildAuthorityFiles(
-    signed: SignedCertificates,
+    validated: Certificates,
     privateKey: pulumi.Output<string>,
-    validated = withMockFallback(signed.certificates, {}),
 ): AuthorityFiles {
     const joinCertificates = (...tiers: readonly ("root" | "intermediate" | "server")[]) =>
         validated.apply((certificates) => tiers.map((tier) => certificates[tier] ?? "").join(""));
@@ -57,10 +58,9 @@ export function buildAuthorityFiles(
 }
 
 export function buildAuthorityTls(
-    signed: SignedCertificates,
+    certificates: Certificates,
     files: AuthorityFiles,
     roots = files["root-ca.pem"],
-    certificates = withMockFallback(signed.certificates, {}),
 ): AuthorityTls {
     return {
         certificate: certificates.apply(({ server = "", intermediate = "" }) => `${server}${intermediate}`),
@@ -73,10 +73,7 @@ export function buildAuthorityTls(
  * Returns the validated certificates. If one of them changes, a preview would know none, and so could not tell that a
  * renewal keeps the roots. It then gets the declared ones, which the resource has accepted by that time.
  */
-export function predictCertificates(
-    signed: SignedCertificates,
-    declared: SignedArgs,
-): SignedCertificates["certificates"] {
+export function predictCertificates(signed: SignedCertificates, declared: SignedArgs): Certificates {
     if (!pulumi.runtime.isDryRun()) return withMockFallback(signed.certificates, {});
     return signed.urn.apply(async () => (await valueIfKnown(signed.certificates)) ?? declared);
 }

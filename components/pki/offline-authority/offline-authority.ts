@@ -25,6 +25,7 @@ import { inform, warn, warnNow } from "../../shared/pulumi/warn";
 import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { Component } from "../../shared/component";
 import { chooseWording, getNaming, nameProperty, spellArgument } from "../../../provider/shared/text/naming";
+import type { Context } from "../../shared/children/context";
 
 /** "requests" while the root, intermediate or server certificate is still missing, then "signed". */
 export type AuthorityStage = "requests" | "signed";
@@ -65,87 +66,26 @@ export class OfflineAuthority extends Component {
         super({ type: "portcullis:index:OfflineAuthority" }, name, opts);
         args = this.parseArgs(withoutUnsignedLists(args), createAuthoritySchema(name));
         const isDevelopment = args.mode === "development";
-        const certificates = isDevelopment ? {} : this.normaliseSigned(args.signed ?? {});
+        const certificates = isDevelopment ? {} : normaliseSigned(this, args.signed ?? {});
         this.stage = isDevelopment || findUnsignedTiers(certificates).length === 0 ? "signed" : "requests";
-        const deployed = this.createChildContext(args);
-        const stillSigned = checkStillSigned(deployed, "signed", args).then(() => {
-            if (this.stage === "requests")
-                inform(formatSigningSteps(args, certificates, handIn), this, { isStanding: true });
-        });
-        const trust = parseDeclaredTrust(args, certificates);
-        registerTrust({
-            name,
-            naming: getNaming(),
-            roots: trust.roots,
-            lists: trust.lists,
-            allowOutage: args.allowOutage ?? [],
-        });
-        const checked = stillSigned.then(() =>
-            deployed.guard(() => checkSignedKeys(deployed, args, certificates)),
-        );
-        const published = checked.then(() => publishTrust(this, deployed, args, trust));
-        const afterCheck = createInputGate(published);
-        // Certificates depend on the lists that they name, so the lists stay for as long as a protected cluster does.
-        const dependsOn = published.then(
-            ({ resources }) => resources,
-            () => [],
-        );
+        const steps = this.stage === "requests" ? formatSigningSteps(args, certificates, handIn) : undefined;
+        const context = checkAndPublish(this.createChildContext(args), args, certificates, steps);
         const hierarchy = isDevelopment
-            ? this.createForDevelopment(name, args)
-            : createOfflineHierarchy(name, args, certificates, {
-                  parent: this,
-                  checked,
-                  afterCheck,
-                  dependsOn,
-              });
+            ? createForDevelopment(context, args)
+            : createOfflineHierarchy(name, args, certificates, context);
+        const outputs = buildOutputs(context, hierarchy, isDevelopment, this.stage);
+        warnOfPreviousRequests(this, hierarchy);
 
-        // What takes an output depends on the record, which Pulumi then keeps for as long as that resource is behind.
-        const recorded = pulumi.output(dependsOn.then((records) => records.map(({ urn }) => urn)));
-        const afterRecord = <T>(output: pulumi.Output<T>) => recorded.apply(() => output);
-        const { signed, privateKey, requests } = hierarchy;
-        const current =
-            signed &&
-            (isDevelopment
-                ? withMockFallback(signed.certificates, {})
-                : afterRecord(predictCertificates(signed, certificates)));
-        this.roots = current?.apply(({ root = "" }) => root + trust.otherRoots) ?? pulumi.output("");
-        this.revocationLists = afterRecord(pulumi.output(published.then(({ lists }) => lists)));
-        this.validCertificates = pulumi.unsecret(
-            pulumi.output(current ?? {}).apply(async (chain) => {
-                const now = new Date();
-                return listValidCertificates(planHistory((await published).history, chain, now), trust, now);
-            }),
-        );
-        if (this.stage === "signed" && signed !== undefined && privateKey !== undefined) {
-            this.files = buildAuthorityFiles(
-                signed,
-                privateKey,
-                afterRecord(withMockFallback(signed.certificates, {})),
-            );
-            this.tls = buildAuthorityTls(signed, this.files, this.roots, current);
-        }
-        this.notAfter = signed?.notAfter;
-        // For each tier, `answered` has the index of the CSR that the certificate was issued for. 0 is the current CSR,
-        // and a higher index is an earlier CSR.
-        const answered = signed && withMockFallback(signed.answered, {});
-        answered?.apply((requestIndexByTier) => {
-            for (const tier of SIGNED_TIERS.filter((candidate) => (requestIndexByTier[candidate] ?? 0) > 0)) {
-                warn(
-                    `${nameProperty(`signed.${tier}`)} was issued for the previous CSR. Sign requests.${tier}, and replace ${nameProperty(`signed.${tier}`)} with the new certificate.`,
-                    this,
-                );
-            }
-        });
-        this.requests = pulumi.output(requests);
-        this.registerOutputs({
-            // Waiting here keeps the program running until the check is done.
-            stage: afterCheck(this.stage),
-            requests: this.requests,
-            files: this.files,
-            notAfter: this.notAfter,
-            roots: this.roots,
-            validCertificates: this.validCertificates,
-        });
+        this.requests = pulumi.output(hierarchy.requests);
+        this.files = outputs.files;
+        this.tls = outputs.tls;
+        this.notAfter = hierarchy.signed?.notAfter;
+        this.roots = outputs.roots;
+        this.revocationLists = outputs.revocationLists;
+        this.validCertificates = outputs.validCertificates;
+        const { tls, revocationLists, ...stored } = this.collectOutputs();
+        // Waiting here keeps the program running until the check is done.
+        this.registerOutputs({ ...stored, stage: context.afterCheck(this.stage) });
     }
 
     /**
@@ -156,34 +96,92 @@ export class OfflineAuthority extends Component {
     public whenSigned<T>(declare: (files: AuthorityFiles, tls: AuthorityTls) => T): T | undefined {
         return this.files === undefined || this.tls === undefined ? undefined : declare(this.files, this.tls);
     }
+}
 
-    /** Logs warnings about the signed certificates, and returns the certificates as normalised PEM. */
-    private normaliseSigned(signed: SignedArgs): SignedArgs {
-        const result = checkSignedArgs(signed);
-        const expired = result.problems.filter(({ isExpired }) => isExpired === true);
-        for (const finding of [...expired, ...result.warnings]) {
-            const { property, problem, remedy } = finding;
-            (expired.includes(finding) ? warnNow : warn)(
-                `${spellArgument(property)}: ${problem} ${remedy}`,
-                this,
-            );
-        }
-        const exhausted = explainExhaustedPath(result.certificates);
-        if (exhausted !== undefined) warn(chooseWording("signed: ", "") + exhausted, this);
-        return result.certificates;
-    }
+/** Logs warnings about the signed certificates, and returns the certificates as normalised PEM. */
+function normaliseSigned(component: pulumi.Resource, signed: SignedArgs): SignedArgs {
+    const { problems, warnings, certificates } = checkSignedArgs(signed);
+    const format = ({ property, problem, remedy }: (typeof warnings)[number]) =>
+        `${spellArgument(property)}: ${problem} ${remedy}`;
+    for (const problem of problems) if (problem.isExpired === true) warnNow(format(problem), component);
+    for (const warning of warnings) warn(format(warning), component);
+    const exhausted = explainExhaustedPath(certificates);
+    if (exhausted !== undefined) warn(chooseWording("signed: ", "") + exhausted, component);
+    return certificates;
+}
 
-    private createForDevelopment(name: string, args: OfflineAuthorityArgs): Hierarchy {
-        if (args.intermediate.permittedDnsDomains !== undefined)
-            inform(
-                `${spellArgument("permittedDnsDomains")} is not applied: @pulumi/tls does not support name constraints.`,
-                this,
-                { isStanding: true },
+/**
+ * Checks the certificates against the stack, and then publishes the CRLs and records the roots.
+ * @param steps what is left to sign, which is printed unless a certificate has only gone missing
+ */
+function checkAndPublish(
+    context: Context,
+    args: OfflineAuthorityArgs,
+    certificates: SignedArgs,
+    steps?: string,
+) {
+    const { name, parent, guard } = context;
+    const stillSigned = checkStillSigned(context, "signed", args).then(() => {
+        if (steps !== undefined) inform(steps, parent, { isStanding: true });
+    });
+    const trust = parseDeclaredTrust(args, certificates);
+    const { roots, lists } = trust;
+    registerTrust({ name, naming: getNaming(), roots, lists, allowOutage: args.allowOutage ?? [] });
+    const checked = stillSigned.then(() => guard(() => checkSignedKeys(context, args, certificates)));
+    const published = checked.then(() => publishTrust(context, args, trust));
+    // Certificates depend on the lists that they name, so the lists stay for as long as a protected cluster does.
+    const dependsOn = published.then(
+        ({ resources }) => resources,
+        () => [],
+    );
+    return { ...context, trust, checked, published, afterCheck: createInputGate(published), dependsOn };
+}
+
+function createForDevelopment({ name, parent }: Context, args: OfflineAuthorityArgs): Hierarchy {
+    const note = `${spellArgument("permittedDnsDomains")} is not applied: @pulumi/tls does not support name constraints.`;
+    if (args.intermediate.permittedDnsDomains !== undefined) inform(note, parent, { isStanding: true });
+    const subjectPrefix = `${pulumi.getProject()} ${pulumi.getStack()} ${name}`;
+    return createDevelopmentHierarchy(name, args, {
+        parent,
+        kind: "OfflineAuthority in development",
+        subjectPrefix,
+    });
+}
+
+function buildOutputs(
+    { trust, published, dependsOn }: ReturnType<typeof checkAndPublish>,
+    { signed, privateKey }: Hierarchy,
+    isDevelopment: boolean,
+    stage: AuthorityStage,
+) {
+    // What takes an output depends on the record, which Pulumi then keeps for as long as that resource is behind.
+    const recorded = pulumi.output(dependsOn.then((records) => records.map(({ urn }) => urn)));
+    const afterRecord = <T>(output: pulumi.Output<T>) => recorded.apply(() => output);
+    const validated = signed && withMockFallback(signed.certificates, {});
+    const current =
+        signed && (isDevelopment ? validated : afterRecord(predictCertificates(signed, trust.certificates)));
+    const roots = current?.apply(({ root = "" }) => root + trust.otherRoots) ?? pulumi.output("");
+    const revocationLists = afterRecord(pulumi.output(published.then(({ lists }) => lists)));
+    const valid = pulumi.output(current ?? {}).apply(async (chain) => {
+        const now = new Date();
+        return listValidCertificates(planHistory((await published).history, chain, now), trust, now);
+    });
+    const files =
+        stage === "signed"
+            ? validated && privateKey && buildAuthorityFiles(afterRecord(validated), privateKey)
+            : undefined;
+    const tls = files && current && buildAuthorityTls(current, files, roots);
+    return { roots, revocationLists, validCertificates: pulumi.unsecret(valid), files, tls };
+}
+
+function warnOfPreviousRequests(component: pulumi.Resource, { signed }: Hierarchy): void {
+    if (signed === undefined) return;
+    // For each tier, `answered` has the index of the CSR that the certificate was issued for. 0 is the current CSR.
+    withMockFallback(signed.answered, {}).apply((requestIndexByTier) => {
+        for (const tier of SIGNED_TIERS.filter((candidate) => (requestIndexByTier[candidate] ?? 0) > 0))
+            warn(
+                `${nameProperty(`signed.${tier}`)} was issued for the previous CSR. Sign requests.${tier}, and replace ${nameProperty(`signed.${tier}`)} with the new certificate.`,
+                component,
             );
-        return createDevelopmentHierarchy(name, args, {
-            parent: this,
-            kind: "OfflineAuthority in development",
-            subjectPrefix: `${pulumi.getProject()} ${pulumi.getStack()} ${name}`,
-        });
-    }
+    });
 }

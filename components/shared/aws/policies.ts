@@ -24,6 +24,10 @@ export function policyDocument<Item extends Statement | NotActionStatement = Sta
     return { Version: "2012-10-17", Statement: statements };
 }
 
+export function allow(Sid: string, Action: readonly string[], Resource: readonly string[]): Statement {
+    return { Sid, Effect: "Allow", Action, Resource };
+}
+
 /** The partition, account and region from which ARNs are built. */
 export interface ArnScope {
     /** For example "aws", "aws-cn", "aws-us-gov" or "aws-eusc". */

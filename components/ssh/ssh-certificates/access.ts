@@ -16,8 +16,7 @@ import {
     UNCHECKED_ON_WORKERS,
     type Roles,
 } from "../access";
-import type { CertificatesConfig } from "./config";
-import { listNetworks } from "./networks";
+import { listNetworks, type CertificatesConfig } from "./config";
 import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gains";
 import { readLifetime, readList, readText } from "../../shared/access/setting-values";
 import { nameArgument } from "../../../provider/shared/text/naming";

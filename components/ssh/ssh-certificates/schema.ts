@@ -12,8 +12,8 @@ import { ifKnown, isGiven, knownEntries, refuseIf, rule } from "../../shared/arg
 import { limitList, schemaFor } from "../../shared/arguments/schema";
 import { checkVpc, createNameRule, createWorkerFields, rolesField } from "../worker-arguments";
 import type { SshCertificatesArgs, SshVaultArgs } from "./args";
-import { listNetworks } from "./networks";
 import { nameArgument } from "../../../provider/shared/text/naming";
+import { listNetworks } from "./config";
 
 /** In bytes: Lambda's limit for environment variables, and the least that each authority adds to those variables. */
 const [MAX_ENVIRONMENT_SIZE, AUTHORITY_SIZE] = [4_096, 275];

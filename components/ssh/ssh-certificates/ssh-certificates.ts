@@ -1,33 +1,29 @@
 /** Defines SshCertificates, which replaces SSH keys with short-lived certificates that KMS or Vault signs. */
 import * as pulumi from "@pulumi/pulumi";
-import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
-import { buildSignPath, formatVaultSigner } from "../../../workloads/ssh/certificates/vault-signer";
-import { ResourceChain } from "../../shared/pulumi/chain";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/pulumi/guard";
 import { getArnScope } from "../../shared/aws/arn-scope";
-import { subscribeToInstances } from "../instance-events";
-import { createFunctionPrerequisites, grantToRoles, scheduleReconciliation } from "../packaged-function";
+import { createFunctionPrerequisites, grantToRoles } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { describeAccess, listSigningSettings, readDeployedGates } from "./access";
 import type { SshCertificatesArgs } from "./args";
-import { aws } from "./aws";
 import { findExtensionWarnings } from "./extension-warnings";
-import { createKmsAuthorities } from "./kms-authorities";
-import { createKmsSigner } from "./kms-signer";
 import { checkAuthoritiesNotMoved } from "./moved-authorities";
-import { resolveCertificatesConfig } from "./config";
-import { buildCallerPolicy, buildVaultSigningPolicy } from "./policies";
+import { resolveCertificatesConfig, type CertificatesConfig } from "./config";
 import { checkFunctionNetwork } from "../function-network";
 import { createCertificatesSchema } from "./schema";
-import { createTrustResources, type TrustResources } from "./trust";
-import { createVaultAuthorities, createVaultRoles } from "./vault-authorities";
-import { loadPulumiVault } from "./vault";
+import { createTriggers } from "./trust";
 import { checkVaultClaims } from "./vault-claims";
 import { warn } from "../../shared/pulumi/warn";
 import { lookUpInAws } from "../../aws/look-up-grants";
 import { lookUpInVault } from "../../vault/ownership/look-up-grants";
 import { GateComponent } from "../../shared/gate-component";
+import { createAwsLoader } from "../../shared/pulumi/aws";
+import type { Settings } from "../../shared/arguments/schema";
+import { loadPulumiVault, createVaultSigning } from "./vault-authorities";
+import { createKmsSigning } from "./kms-signer";
+
+const aws = createAwsLoader("SshCertificates");
 
 /** The paths and the policy that users need to get certificates from Vault. */
 export interface VaultSigning {
@@ -81,119 +77,63 @@ export class SshCertificates extends GateComponent {
         const parsed = this.parseArgs(args, createCertificatesSchema(name));
         const config = resolveCertificatesConfig(name, parsed);
         for (const warning of findExtensionWarnings(config.rules.extensions)) warn(warning, this);
-        const { mounts: vaultMountsPath, logRetentionDays } = config;
-        if (vaultMountsPath !== undefined) loadPulumiVault();
-        const { vpc, callers, command, principals, sourceAddresses } = parsed;
-        const context = this.createChildContext(parsed);
-        const workerTag = chooseWorkerTag(context, parsed.workerTag, "TrustSSHCertificates");
-        const validated = Promise.all([
+        if (config.mounts !== undefined) loadPulumiVault();
+        const context = this.checkLogins(parsed, config);
+        // The "trust" function installs the authorities' public keys on the workers.
+        const trustBase = createFunctionPrerequisites({ ...context, name: `${name}-trust` });
+        const signing =
+            config.mounts === undefined
+                ? createKmsSigning(context, config, trustBase)
+                : createVaultSigning(context, config, trustBase, config.mounts, opts?.dependsOn);
+        const callerPolicies = grantToRoles(context, "caller", parsed.callers, signing.callerPolicy);
+        const grants = [...signing.resources, ...callerPolicies];
+        createTriggers(context, config, signing.trust, grants);
+        this.recordAccess({ after: [signing.trust.verified, ...grants] });
+
+        this.signer = signing.signer;
+        this.vault = signing.vault;
+        this.publicKeys = signing.trust.publicKeys;
+        this.workerTag = pulumi.output(context.tag);
+        this.tableName = signing.trust.table.name;
+        this.logGroupName = trustBase.logGroup.name;
+        this.callPolicy = pulumi.jsonStringify(signing.callerPolicy);
+        this.registerOutputs(this.collectOutputs());
+    }
+
+    /**
+     * Starts the check of who gains and loses access. Returns the context with which the children wait for it. Its
+     * `retained` has the authorities that `destroy` must leave in Vault.
+     */
+    private checkLogins(
+        args: Settings<SshCertificatesArgs, typeof createCertificatesSchema>,
+        config: CertificatesConfig,
+    ) {
+        const { vpc, callers, command, principals, sourceAddresses } = args;
+        const { mounts } = config;
+        const context = this.createChildContext(args);
+        const { name, guard } = context;
+        const tag = chooseWorkerTag(context, args.workerTag, "TrustSSHCertificates");
+        const retained = Promise.all([
             resolvePlanned({ vpc, command }),
-            checkFunctionNetwork(aws, this, parsed, vaultMountsPath === undefined ? ["kms"] : []),
-            checkAuthoritiesNotMoved(context, vaultMountsPath, parsed.vault?.mounts === undefined),
-        ]);
-        const retained = validated.then(() =>
-            vaultMountsPath === undefined
+            checkFunctionNetwork(aws, this, args, mounts === undefined ? ["kms"] : []),
+            checkAuthoritiesNotMoved(context, mounts, args.vault?.mounts === undefined),
+        ]).then(() =>
+            mounts === undefined
                 ? new Set<string>()
-                : context.guard(() => checkVaultClaims(context, vaultMountsPath, config.authorities)),
+                : guard(() => checkVaultClaims(context, mounts, config.authorities)),
         );
         const scope = getArnScope(aws, this);
         const passed = this.startAccessCheck(context, {
-            args: parsed,
+            args,
             // An invalid argument is reported as such, and not as a lock-out.
-            inputs: {
-                roles: retained.then(() => callers),
-                scope,
-                principals,
-                sourceAddresses,
-                tag: workerTag,
-            },
+            inputs: { roles: retained.then(() => callers), scope, principals, sourceAddresses, tag },
             listSettings: () => (read, children) =>
-                listSigningSettings(read, children, config, parsed.permissionsBoundary),
+                listSigningSettings(read, children, config, args.permissionsBoundary),
             describe: (planned) => describeAccess(name, config, planned),
             described: ["role", "allowedUsers", "defaultCriticalOptions", "environment", "maxTtl"],
             readDeployed: ({ recorded, children }) => recorded ?? readDeployedGates(name, children),
         });
-        const afterChecks = createInputGate(passed);
-        const createPrerequisites = (suffix: string) =>
-            createFunctionPrerequisites(
-                aws,
-                { ...context, name: `${name}-${suffix}` },
-                logRetentionDays,
-                parsed.permissionsBoundary,
-            );
-        // The "trust" function installs the authorities' public keys on the workers.
-        const trustPrerequisites = createPrerequisites("trust");
-        const installOnWorkers = (authorities: pulumi.Output<TrustedAuthority[]>): TrustResources =>
-            createTrustResources(context, config, scope, authorities, trustPrerequisites, {
-                vpc,
-                workerTag,
-                afterChecks,
-                declareLater: this.declareLater.bind(this),
-            });
-
-        let authorities: pulumi.Output<TrustedAuthority[]>;
-        let trustResources: TrustResources;
-        const finalResources: pulumi.Resource[] = [];
-        let callerPolicy: pulumi.Output<ReturnType<typeof buildCallerPolicy>>;
-        if (vaultMountsPath === undefined) {
-            const signerPrerequisites = createPrerequisites("signer");
-            const signingRoleArns = afterChecks([signerPrerequisites.role.arn, trustPrerequisites.role.arn]);
-            const kmsKeys = createKmsAuthorities(context, config, scope, signingRoleArns);
-            trustResources = installOnWorkers(kmsKeys);
-            const signer = createKmsSigner(context, config, signerPrerequisites, kmsKeys, trustResources);
-            finalResources.push(signer);
-            [authorities, this.signer] = [kmsKeys, signer.arn];
-            callerPolicy = pulumi
-                .output({ signerArn: signer.arn, tableArn: trustResources.table.arn })
-                .apply(buildCallerPolicy);
-        } else {
-            const chain = new ResourceChain(this, opts?.dependsOn);
-            const vaultAuthorities = createVaultAuthorities(
-                name,
-                config,
-                vaultMountsPath,
-                chain,
-                afterChecks,
-                retained,
-            );
-            authorities = vaultAuthorities.authorities;
-            trustResources = installOnWorkers(authorities);
-            const afterTrust = new ResourceChain(this, [trustResources.verified]);
-            const roles = createVaultRoles(name, config, vaultAuthorities, afterTrust);
-            finalResources.push(...roles);
-            // These outputs resolve only after the roles exist, and so after the workers trust the authorities.
-            const rolesReady = pulumi.all(roles.map(({ urn }) => urn));
-            this.signer = pulumi
-                .all([trustResources.table.arn, rolesReady])
-                .apply(([tableArn]) => formatVaultSigner({ mounts: vaultMountsPath, tableArn }));
-            const paths = config.authorities.map((ca) => [ca, buildSignPath(vaultMountsPath, ca)] as const);
-            const signPaths = rolesReady.apply(() => Object.fromEntries(paths));
-            this.vault = { signPaths, policy: buildVaultSigningPolicy(vaultMountsPath) };
-            callerPolicy = trustResources.table.arn.apply((tableArn) => buildCallerPolicy({ tableArn }));
-        }
-        finalResources.push(...grantToRoles(aws, context, "caller", callers, callerPolicy, afterChecks));
-        const events = subscribeToInstances(aws, context, {
-            lambda: trustResources.lambda,
-            role: trustPrerequisites.role,
-            tag: workerTag,
-            after: [trustResources.verified],
-        });
-        // The schedule has Pulumi's `protect` option and depends on all other resources, so `destroy` stops before deleting
-        // any of them. The CAs' keys cannot have `protect` themselves, because replacing a CA must delete its key.
-        scheduleReconciliation(aws, context, trustResources.lambda, {
-            description: "Has workers that were away, or are new, trust the SSH authorities",
-            everySeconds: config.reconcileSeconds,
-            after: [trustResources.verified, ...trustResources.networkPolicies, ...finalResources, ...events],
-        });
-        this.recordAccess({ after: [trustResources.verified, ...finalResources] });
-
-        this.publicKeys = authorities.apply((list) =>
-            Object.fromEntries(list.map((authority) => [authority.name, authority.publicKey])),
-        );
-        this.workerTag = pulumi.output(workerTag);
-        this.tableName = trustResources.table.name;
-        this.logGroupName = trustPrerequisites.logGroup.name;
-        this.callPolicy = pulumi.jsonStringify(callerPolicy);
-        this.registerOutputs(this.collectOutputs());
+        const [afterChecks, declareLater] = [createInputGate(passed), this.declareLater.bind(this)];
+        return { ...context, aws, args, scope, tag, afterChecks, declareLater, retained };
     }
 }

@@ -1,56 +1,38 @@
 /** Creates the Lambda function that makes workers (the managed machines) trust the SSH certificate authorities. */
-import type { Table } from "@pulumi/aws/dynamodb/table";
-import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
-import type { Invocation } from "@pulumi/aws/lambda/invocation";
 import * as pulumi from "@pulumi/pulumi";
 import { SETTINGS_VARIABLE, type TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
 import { buildTrustedAuthoritiesDocument } from "../../../workloads/ssh/scripts/document";
-import type { WorkerTag } from "../../../workloads/ssh/rotation/settings";
-import type { DeclareLater } from "../../shared/gate-component";
-import type { ComponentContext, DeployedContext } from "../../shared/children/context";
 import { hashWorkerTag } from "../worker-arguments";
-import type { ArnScope } from "../../shared/aws/policies";
-import { createPackagedFunction, createWorkersTable, type FunctionPrerequisites } from "../packaged-function";
-import type { InputGate } from "../../shared/pulumi/guard";
+import {
+    createPackagedFunction,
+    createWorkersTable,
+    scheduleReconciliation,
+    type FunctionPrerequisites,
+} from "../packaged-function";
 import { createRolePolicy } from "../../shared/aws/role";
+import type { Children } from "../../shared/pulumi/chain";
 import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
-import type { SshCertificatesArgs } from "./args";
-import { aws } from "./aws";
+import type { SshContext } from "../context";
+import { subscribeToInstances } from "../instance-events";
 import type { CertificatesConfig } from "./config";
 import { buildTrustFunctionPolicy } from "./policies";
 
-export interface TrustResources {
-    readonly table: Table;
-    /** Completes when the workers trust the declared authorities (CAs). Only then may a removed CA be deleted. */
-    readonly verified: Promise<Invocation>;
-    readonly lambda: LambdaFunction;
-    readonly networkPolicies: readonly pulumi.Resource[];
-}
+export type TrustResources = ReturnType<typeof createTrustResources>;
 
-interface TrustOptions {
-    readonly vpc: SshCertificatesArgs["vpc"];
-    readonly workerTag: Promise<WorkerTag>;
-    readonly afterChecks: InputGate;
-    readonly declareLater: DeclareLater;
-}
-
+/** `verified` completes when the workers trust the declared authorities (CAs). Only then may a removed CA be deleted. */
 export function createTrustResources(
-    context: ComponentContext & DeployedContext,
+    context: SshContext,
     config: CertificatesConfig,
-    scope: pulumi.Output<ArnScope>,
     authorities: pulumi.Output<TrustedAuthority[]>,
     prerequisites: FunctionPrerequisites,
-    { vpc, workerTag, afterChecks, declareLater }: TrustOptions,
-): TrustResources {
-    const { name, parent, tags } = context;
+) {
+    const { aws, name, parent, tag: workerTag, afterChecks, declareLater } = context;
     const { maxAbsent, address, rules, user } = config;
     const { role } = prerequisites;
-    const table = createWorkersTable(aws, context);
+    const table = createWorkersTable(context);
     const access = declareLater(workerTag, (tag) =>
-        createWorkerAccess(aws, context, {
-            tag,
+        createWorkerAccess(context, tag, {
             suffix: hashWorkerTag(tag),
-            scope,
             role,
             // The document names the user as whom clients log in.
             ownerArn: afterChecks(table.arn),
@@ -78,25 +60,21 @@ export function createTrustResources(
         address,
         overlapSeconds: rules.validitySeconds,
     };
-    const functionContext = { name: `${name}-trust`, parent, tags };
-    const { lambda, networkPolicies } = createPackagedFunction(aws, functionContext, prerequisites, {
-        component: "SshCertificates",
+    const functionContext = { ...context, name: `${name}-trust` };
+    const { lambda, networkPolicies } = createPackagedFunction(functionContext, prerequisites, {
         description: "Has workers trust the authorities of SSH certificates",
         bundle: "trust.js",
-        variables: { [SETTINGS_VARIABLE]: pulumi.jsonStringify(settings) },
-        // The function waits for workers, so it gets Lambda's maximum timeout. More memory buys CPU for SSH logins.
-        timeout: 900,
-        memorySize: 1024,
-        vpc: vpc && afterChecks(vpc),
+        settings: [SETTINGS_VARIABLE, settings],
         dependsOn: policies,
+        reachesWorkers: true,
     });
     // The event includes the CAs and the user, so that changing either invokes the function again.
-    const publicKeys = authorities.apply((list) => list.map(({ publicKey }) => publicKey));
-    const event = { action: "release", document, tag: workerTag, authorities: publicKeys, principal: user };
+    const keys = authorities.apply((list) => list.map(({ publicKey }) => publicKey));
+    const event = { action: "release", document, tag: workerTag, authorities: keys, principal: user };
     const verified = declareLater(workerTag, (tag) => {
         const suffix = hashWorkerTag(tag);
         const args = { functionName: lambda.name, input: pulumi.jsonStringify(event) };
-        const lifecycleInvocation = createLifecycleInvocation(aws, context, suffix, args, policies);
+        const lifecycleInvocation = createLifecycleInvocation(context, suffix, args, policies);
         // If an update of `lifecycleInvocation` fails, a refresh saves the new input and Pulumi never retries it. Pulumi
         // does retry failed creations, so this second invocation is created anew on each change and repeats the update.
         // `tf` imitates the field that the AWS provider adds to the events of a "CRUD" invocation.
@@ -106,5 +84,25 @@ export function createTrustResources(
             { parent, dependsOn: lifecycleInvocation, protect: false },
         );
     });
-    return { table, verified, lambda, networkPolicies };
+    const publicKeys = authorities.apply((list) =>
+        Object.fromEntries(list.map((each) => [each.name, each.publicKey])),
+    );
+    return { table, verified, lambda, role, networkPolicies, publicKeys };
+}
+
+/** Has new workers, and those that were away, trust the authorities too. */
+export function createTriggers(
+    context: SshContext,
+    config: CertificatesConfig,
+    trust: TrustResources,
+    grants: Children,
+): void {
+    const events = subscribeToInstances(context, trust.lambda, trust.role, [trust.verified]);
+    // The schedule has Pulumi's `protect` option and depends on all other resources, so `destroy` stops before deleting
+    // any of them. The CAs' keys cannot have `protect` themselves, because replacing a CA must delete its key.
+    scheduleReconciliation(context, trust.lambda, {
+        description: "Has workers that were away, or are new, trust the SSH authorities",
+        everySeconds: config.reconcileSeconds,
+        after: [trust.verified, ...trust.networkPolicies, ...grants, ...events],
+    });
 }

@@ -2,16 +2,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import { buildCriticalOptions } from "../../../workloads/ssh/certificates/grant";
-import type { TrustedAuthority } from "../../../workloads/ssh/certificates/settings";
-import { VAULT_ROLE } from "../../../workloads/ssh/certificates/vault-signer";
+import {
+    VAULT_ROLE,
+    formatVaultSigner,
+    buildSignPath,
+} from "../../../workloads/ssh/certificates/vault-signer";
 import { extractSshPublicKey } from "../../../provider/ssh/public-key";
-import type { ResourceChain } from "../../shared/pulumi/chain";
-import type { InputGate } from "../../shared/pulumi/guard";
+import { ResourceChain } from "../../shared/pulumi/chain";
 import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
 import { withTransform } from "../../vault/vault-pki/transforms";
+import { loadOptionalPeer } from "../../shared/pulumi/optional-peer";
+import type { SshContext } from "../context";
+import type { FunctionPrerequisites } from "../packaged-function";
 import type { CertificatesConfig } from "./config";
-import { loadPulumiVault } from "./vault";
+import { createTrustResources } from "./trust";
+import { buildVaultSigningPolicy, buildCallerPolicy } from "./policies";
 
 /** Certificates are backdated by this much, because the clock of a worker (an SSH server) may be behind. */
 const CLOCK_SKEW_SECONDS = 60;
@@ -21,28 +27,24 @@ export function describeAuthority(name: string, authority: string): string {
     return `Signs certificates of SSH users: the authority ${authority} of ${name}`;
 }
 
-export interface VaultAuthorities {
-    readonly authorities: pulumi.Output<TrustedAuthority[]>;
-    /** The mounts' paths, in the order of the authorities. */
-    readonly backends: readonly pulumi.Output<string>[];
-}
-
 /**
- * Creates the CAs' mounts and keys. The CAs cannot issue certificates until `createVaultRoles` adds their roles.
- * @param chain creates the resources one after another
- * @param afterChecks delays an input until the component's checks have passed
- * @param retained the authorities that `destroy` must leave in Vault
+ * Creates the CAs' mounts and keys, and has the workers trust them. The CAs' roles come last, so that no unusable
+ * certificate is issued.
  */
-export function createVaultAuthorities(
-    name: string,
-    { authorities }: CertificatesConfig,
+export function createVaultSigning(
+    context: SshContext & {
+        readonly parent: pulumi.ComponentResource;
+        retained: Promise<ReadonlySet<string>>;
+    },
+    config: CertificatesConfig,
+    trustBase: FunctionPrerequisites,
     parentPath: string,
-    chain: ResourceChain,
-    afterChecks: InputGate,
-    retained: Promise<ReadonlySet<string>>,
-): VaultAuthorities {
+    dependsOn: pulumi.ResourceOptions["dependsOn"],
+) {
+    const { name, parent, afterChecks, retained } = context;
+    const chain = new ResourceChain(parent, dependsOn);
     const { Mount, ssh } = loadPulumiVault();
-    const created = authorities.map((authority) => {
+    const created = config.authorities.map((authority) => {
         const prefix = `${name}-authority-${authority}`;
         const description = describeAuthority(name, authority);
         const retention = withTransform(async (child) =>
@@ -60,29 +62,27 @@ export function createVaultAuthorities(
             name: authority,
             publicKey: extractSshPublicKey(keyLine) ?? keyLine,
         }));
-        return { backend, trustedAuthority };
+        return { prefix, backend, trustedAuthority };
     });
-    return {
-        authorities: pulumi.all(created.map(({ trustedAuthority }) => trustedAuthority)),
-        backends: created.map(({ backend }) => backend),
-    };
-}
-
-/**
- * Creates each CA's signing role.
- * @param chain must start after the workers trust the CAs, so that no unusable certificate is issued
- */
-export function createVaultRoles(
-    name: string,
-    { authorities, rules }: CertificatesConfig,
-    { backends }: VaultAuthorities,
-    chain: ResourceChain,
-): readonly pulumi.Resource[] {
-    const { ssh } = loadPulumiVault();
-    return backends.map((backend, index) => {
-        const resourceName = `${name}-authority-${authorities[index] ?? ""}-role`;
-        return chain.create(ssh.SecretBackendRole, resourceName, { backend, ...buildRoleArgs(rules) });
-    });
+    const authorities = pulumi.all(created.map(({ trustedAuthority }) => trustedAuthority));
+    const trust = createTrustResources(context, config, authorities, trustBase);
+    const afterTrust = new ResourceChain(parent, [trust.verified]);
+    const roles = created.map(({ prefix, backend }) =>
+        afterTrust.create(ssh.SecretBackendRole, `${prefix}-role`, {
+            backend,
+            ...buildRoleArgs(config.rules),
+        }),
+    );
+    // These outputs resolve only after the roles exist, and so after the workers trust the authorities.
+    const rolesReady = pulumi.all(roles.map(({ urn }) => urn));
+    const signer = pulumi
+        .all([trust.table.arn, rolesReady])
+        .apply(([tableArn]) => formatVaultSigner({ mounts: parentPath, tableArn }));
+    const paths = config.authorities.map((ca) => [ca, buildSignPath(parentPath, ca)] as const);
+    const signPaths = rolesReady.apply(() => Object.fromEntries(paths));
+    const vault = { signPaths, policy: buildVaultSigningPolicy(parentPath) };
+    const callerPolicy = trust.table.arn.apply((tableArn) => buildCallerPolicy({ tableArn }));
+    return { trust, resources: roles, signer, callerPolicy, vault };
 }
 
 /** Converts the signing rules to a Vault role. A request without options gets everything that the rules allow. */
@@ -112,4 +112,10 @@ function buildRoleArgs(rules: CertificatesConfig["rules"]): Omit<Vault.ssh.Secre
         // an empty list as "allow all". So the list has one made-up option, "none", which sshd would reject.
         allowedCriticalOptions: NO_CRITICAL_OPTIONS,
     };
+}
+
+/** @throws PortcullisError InvalidConfiguration if the package is not installed */
+export function loadPulumiVault(): typeof Vault {
+    const fallbackHint = "Without the argument vault, the CAs are in KMS.";
+    return loadOptionalPeer("@pulumi/vault", "SshCertificates", { otherwise: fallbackHint }) as typeof Vault;
 }

@@ -1,44 +1,32 @@
 /** Creates the CloudWatch alarms and EventBridge rules that report problems with SshKeyRotation to an SNS topic. */
-import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { METRICS } from "../../../workloads/ssh/rotation/metrics";
 import { createAlarm } from "../../shared/aws/cloudwatch";
-import type { ComponentContext } from "../../shared/children/context";
 import { createRuleContext, forwardEventsToTopic } from "../../shared/aws/event-rules";
-import type { InputGate } from "../../shared/pulumi/guard";
-import type { ArnScope } from "../../shared/aws/policies";
 import { withMockFallback } from "../../shared/pulumi/mock-fallback";
-import type { RotationAlarmsArgs } from "./args";
-import { aws } from "./aws";
 import {
     buildUnexpectedChangePattern,
     buildUnexpectedReadPattern,
     buildRotationFailedPattern,
 } from "./patterns";
-import type { FunctionPrerequisites } from "../packaged-function";
+import type { SshContext } from "../context";
+import type { RotationConfig } from "./config";
+import type { RotationFunction } from "./rotation-function";
 
 export function createRotationAlarms(
-    { name, parent, tags }: ComponentContext,
-    { topicArn: topic, trailLogGroup }: RotationAlarmsArgs,
-    options: {
-        readonly scope: pulumi.Output<ArnScope>;
-        readonly permissionsBoundary: pulumi.Input<string> | undefined;
-        readonly secret: Secret;
-        readonly lambda: LambdaFunction;
-        readonly prerequisites: FunctionPrerequisites;
-        /** The names of the IAM roles that may read the secret. */
-        readonly readers: readonly pulumi.Input<string>[];
-        /** Delays an input until the component's arguments have been validated. */
-        readonly gate: InputGate;
-        /** The interval of the scheduled Lambda run that updates the keys on workers (managed machines). */
-        readonly reconcileSeconds: number;
-    },
+    owner: SshContext,
+    { alarms, readers, reconcileSeconds, permissionsBoundary }: RotationConfig,
+    secret: Secret,
+    { lambda, role, queue }: RotationFunction,
 ): readonly pulumi.Resource[] {
-    const { secret, lambda, prerequisites, readers, gate: afterInputChecks, reconcileSeconds } = options;
-    const { scope, permissionsBoundary } = options;
-    const topicArn = afterInputChecks(topic);
-    const context = createRuleContext({ aws, name, parent, tags, topicArn, scope, permissionsBoundary });
+    if (alarms === undefined) return [];
+    const { aws, name, parent, afterChecks } = owner;
+    const context = createRuleContext({
+        ...owner,
+        topicArn: afterChecks(alarms.topicArn),
+        permissionsBoundary,
+    });
     const resources = [
         createAlarm(context, {
             nameSuffix: "errors",
@@ -56,7 +44,7 @@ export function createRotationAlarms(
             namespace: "AWS/SQS",
             metricName: "ApproximateNumberOfMessagesVisible",
             statistic: "Maximum",
-            dimensions: { QueueName: prerequisites.queue.name },
+            dimensions: { QueueName: queue.name },
         }),
         createAlarm(context, {
             nameSuffix: "quarantined",
@@ -81,20 +69,20 @@ export function createRotationAlarms(
             "changes",
             "Somebody changed or deleted the secret of an SSH key, or tried to",
             pulumi
-                .all([withMockFallback(secret.arn, ""), secret.name, prerequisites.role.arn])
+                .all([withMockFallback(secret.arn, ""), secret.name, role.arn])
                 .apply(([arn, secretName, roleArn]) =>
                     buildUnexpectedChangePattern({ arn, name: secretName }, roleArn),
                 ),
         ),
     ];
-    if (trailLogGroup === undefined) return resources;
+    if (alarms.trailLogGroup === undefined) return resources;
     const metricName = pulumi.interpolate`ReadsOf-${secret.name}`;
     const filter = new (aws("cloudwatch/logMetricFilter").LogMetricFilter)(
         `${name}-reads-filter`,
         {
-            logGroupName: afterInputChecks(trailLogGroup),
+            logGroupName: afterChecks(alarms.trailLogGroup),
             pattern: pulumi
-                .all([secret.name, prerequisites.role.name, afterInputChecks([...readers])])
+                .all([secret.name, role.name, afterChecks(Object.values(readers))])
                 .apply(([secretName, functionRole, roles]) =>
                     buildUnexpectedReadPattern(secretName, [functionRole, ...roles]),
                 ),

@@ -1,9 +1,6 @@
 /** Reads `keyOptions` as sshd reads the options in `authorized_keys`. Source: auth-options.c of OpenSSH. */
-import { throwIfFailures } from "../../../provider/shared/invalid-args";
-import { joinNames } from "../../../provider/shared/text/join-names";
 import { suggestName } from "../../../provider/shared/text/suggest-name";
 import { parseFromOption, type Origin } from "./from-option";
-import { spellArgument } from "../../../provider/shared/text/naming";
 
 export interface KeyOptions {
     /** From where the key logs in. Empty if there are problems. */
@@ -26,9 +23,6 @@ interface Option {
     /** The text between the quotes. Undefined for a flag. */
     readonly value: string | undefined;
 }
-
-/** Messages quote parts of the options, which masking a secret as a whole would miss. */
-const HIDDEN_DETAILS = "The value is secret. For details, preview it as plain text, with made-up values.";
 
 /** What a session may do, unless `restrict` or `no-…` forbids it. */
 const FEATURES = ["pty", "port-forwarding", "agent-forwarding", "x11-forwarding", "user-rc"];
@@ -53,42 +47,6 @@ const VALUE_FORMATS = new Map<string, { example: string; isValid?: (value: strin
     ["tunnel", { example: "0", isValid: (value) => /^(any| *\+?\d+)$/i.test(value) }],
 ]);
 const KNOWN_NAMES = [...FLAGS, ...CERTIFICATE_OPTIONS, ...VALUE_FORMATS.keys()];
-
-/**
- * Checks `keyOptions`, and returns the warnings. Options that are already deployed only get warnings, so that they do
- * not hold up other changes.
- * @throws PortcullisError `InvalidInput` if sshd would admit nobody with new options
- */
-export function checkKeyOptions(
-    name: string,
-    keyOptions: string,
-    {
-        isDeployed,
-        isSecret,
-        now,
-    }: { readonly isDeployed: boolean; readonly isSecret: boolean; readonly now: Date },
-): Readonly<Record<"lockouts" | "doubts", readonly string[]>> {
-    const { problems, warnings, expiresAt, unknownNames, cancelled } = parseKeyOptions(keyOptions);
-    const hasExpired = expiresAt !== undefined && Date.parse(expiresAt) <= now.getTime();
-    const hide = (texts: readonly string[], summary = ""): readonly string[] =>
-        isSecret && texts.length > 0 ? [`${summary}${HIDDEN_DETAILS}`] : texts;
-    const reasons = hide([
-        ...problems,
-        ...(hasExpired ? [`expiry-time was reached at ${expiresAt}. Set a later time, or remove it.`] : []),
-    ]).map((problem) => `Nobody can log in with these options: ${problem}`);
-    const order = `a later restrict turns off ${joinNames(cancelled)} again. Put restrict first, or remove what it turns off.`;
-    if (cancelled.length > 0)
-        reasons.push(...hide([order]).map((text) => `This would lock out some clients: ${text}`));
-    const failures = reasons.map((reason) => ({ property: "keyOptions", reason }));
-    if (!isDeployed) throwIfFailures("SshKeyRotation", name, failures);
-    const unknown = unknownNames.map(
-        (option) =>
-            `"${option}" is not a known option. If the workers' sshd does not know it either, it rejects the key.`,
-    );
-    const doubts = hide([...warnings, ...unknown], "sshd may reject or ignore some of the options. ");
-    const format = (warning: string): string => `${spellArgument("keyOptions")}: ${warning}`;
-    return { lockouts: reasons.map(format), doubts: doubts.map(format) };
-}
 
 export function parseKeyOptions(keyOptions: string): KeyOptions {
     const { options, rest } = splitOptions(keyOptions.trim());

@@ -7,9 +7,8 @@ import {
     parseCronField,
     type CronField,
 } from "../../../provider/shared/cron";
+import { DAY_MS, HOUR_MS } from "../../../provider/shared/duration";
 
-const HOUR = 3_600_000;
-const DAY = 24 * HOUR;
 /** Secrets Manager numbers the weekdays from 1, starting with Sunday. */
 const WEEKDAYS: CronField = { min: 1, max: 7, names: ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] };
 
@@ -30,8 +29,8 @@ export interface Schedule {
 export function parseRotationSchedule(expression: string): Schedule | undefined {
     const [, count = "", unit = ""] = /^rate\(([1-9]\d{0,2}) (hour|day)s?\)$/.exec(expression) ?? [];
     if (count !== "") {
-        const shortest = Number(count) * (unit === "day" ? DAY : HOUR);
-        return { shortest, longest: shortest, longestWindow: Math.min(shortest, DAY) };
+        const shortest = Number(count) * (unit === "day" ? DAY_MS : HOUR_MS);
+        return { shortest, longest: shortest, longestWindow: Math.min(shortest, DAY_MS) };
     }
     const fields = /^cron\((.*)\)$/.exec(expression)?.[1]?.split(" ") ?? [];
     const [minute, hour = "", day = "", month = "", weekday = "", year] = fields;
@@ -40,16 +39,13 @@ export function parseRotationSchedule(expression: string): Schedule | undefined 
     const months = parseCronField(month, MONTHS);
     const matchesDay = day === "?" ? parseWeekday(weekday) : weekday === "?" && parseDayOfMonth(day);
     if (!hours || !months || !matchesDay) return undefined;
-    const startTimes = [...hours].sort((a, b) => a - b).map((startHour) => startHour * HOUR);
+    const startTimes = [...hours].sort((a, b) => a - b).map((startHour) => startHour * HOUR_MS);
     const gaps = computeRunIntervals(
         startTimes,
         (date) => months.has(date.getUTCMonth() + 1) && matchesDay(date),
     );
     if (gaps === undefined) return undefined;
-    return {
-        ...gaps,
-        longestWindow: Math.min(gaps.shortest, DAY - (startTimes.at(-1) ?? 0)),
-    };
+    return { ...gaps, longestWindow: Math.min(gaps.shortest, DAY_MS - (startTimes.at(-1) ?? 0)) };
 }
 
 type DateMatcher = (date: Date) => boolean;
@@ -76,5 +72,5 @@ function parseWeekday(text: string): DateMatcher | undefined {
 }
 
 function matchLastDays(days: number): DateMatcher {
-    return (date) => new Date(date.getTime() + days * DAY).getUTCMonth() !== date.getUTCMonth();
+    return (date) => new Date(date.getTime() + days * DAY_MS).getUTCMonth() !== date.getUTCMonth();
 }

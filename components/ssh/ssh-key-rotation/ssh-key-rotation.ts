@@ -1,38 +1,27 @@
 /** Defines SshKeyRotation, which rotates an SSH key automatically without interrupting access to the machines. */
 import * as pulumi from "@pulumi/pulumi";
-import { UNKNOWN } from "../../../provider/engine/resource";
-import { SETTINGS_VARIABLE, type RotationSettings } from "../../../workloads/ssh/rotation/settings";
-import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { createInputGate } from "../../shared/pulumi/guard";
 import { getArnScope } from "../../shared/aws/arn-scope";
-import { warn, warnNow } from "../../shared/pulumi/warn";
-import { subscribeToInstances } from "../instance-events";
-import {
-    createFunctionPrerequisites,
-    createPackagedFunction,
-    grantToRoles,
-    scheduleReconciliation,
-} from "../packaged-function";
+import { grantToRoles } from "../packaged-function";
 import { chooseWorkerTag, type SshWorkerTag } from "../worker-tag";
 import { describeAccess, listRotationSettings } from "./access";
 import { createRotationAlarms } from "./alarms";
 import type { SshKeyRotationArgs } from "./args";
-import { aws } from "./aws";
-import { hasDeployedOptions, readDeployedGates } from "./deployed-access";
-import { findDeployedKeys } from "./deployed-keys";
-import { resolveRotationConfig } from "./config";
-import { checkKeyOptions } from "./key-options";
-import { buildRotationFunctionPolicy, buildReaderPolicy } from "./policies";
+import { readDeployedGates } from "./deployed-access";
+import { resolveRotationConfig, type RotationConfig } from "./config";
 import { checkFunctionNetwork } from "../function-network";
 import { createRotationSchema } from "./schema";
 import { createRotationStore } from "./store";
-import { scheduleRotation } from "./triggers";
 import { lookUpInAws } from "../../aws/look-up-grants";
 import { GateComponent } from "../../shared/gate-component";
-import { createRolePolicy } from "../../shared/aws/role";
-import { createLifecycleInvocation, createWorkerAccess } from "../worker-access";
-import { hashWorkerTag } from "../worker-arguments";
+import { createAwsLoader } from "../../shared/pulumi/aws";
+import type { SshContext } from "../context";
+import { createRotationFunction } from "./rotation-function";
+import { createTriggers } from "./triggers";
+import { checkKeyOptions } from "./check-key-options";
+
+const aws = createAwsLoader("SshKeyRotation");
 
 /**
  * An SSH key in Secrets Manager that a Lambda function rotates on a schedule. The key is for one user on the workers:
@@ -63,156 +52,47 @@ export class SshKeyRotation extends GateComponent {
     /** @throws PortcullisError InvalidInput that lists all problems with the arguments, and their remedies */
     constructor(name: string, args: SshKeyRotationArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:SshKeyRotation", services: { aws: lookUpInAws } }, name, opts);
-        const parsed = this.parseArgs(args, createRotationSchema(name, args));
-        const { vpc, readers, kmsKeyArn, alarms, keyOptions } = parsed;
-        const config = resolveRotationConfig(parsed);
-        const context = this.createChildContext(parsed);
-        const tag = chooseWorkerTag(context, parsed.workerTag, "RotateSSHKeys");
+        const config = resolveRotationConfig(this.parseArgs(args, createRotationSchema(name, args)));
+        const context = this.checkLogins(config);
+        const store = createRotationStore(context, config.kmsKeyArn);
+        const rotator = createRotationFunction(context, config, store);
+        const readerPolicies = grantToRoles(context, "reader", config.readers, store.readerPolicy);
+        const alarms = createRotationAlarms(context, config, store.secret, rotator);
+        createTriggers(context, config, store.secret, rotator, [...readerPolicies, ...alarms]);
+        this.recordAccess({ after: [rotator.lifecycle, ...readerPolicies] });
+
+        this.secretArn = store.secret.arn;
+        this.kmsKeyArn = store.kmsKeyArn;
+        this.workerTag = pulumi.output(context.tag);
+        this.tableName = store.table.name;
+        this.functionName = rotator.lambda.name;
+        this.logGroupName = rotator.logGroup.name;
+        this.readPolicy = pulumi.jsonStringify(store.readerPolicy);
+        this.registerOutputs(this.collectOutputs());
+    }
+
+    /** Starts the check of who gains and loses access. Returns the context with which the children wait for it. */
+    private checkLogins(args: RotationConfig): SshContext {
+        const { vpc, readers, kmsKeyArn, alarms, keyOptions } = args;
+        const context = this.createChildContext(args);
+        const { name } = context;
+        const tag = chooseWorkerTag(context, args.workerTag, "RotateSSHKeys");
         const validated = resolvePlanned({ vpc, kmsKeyArn, alarms }).then(() =>
-            checkFunctionNetwork(aws, this, parsed, ["secretsmanager"]),
+            checkFunctionNetwork(aws, this, args, ["secretsmanager"]),
         );
-        const optionsChecked = context.guard(async () => {
-            const { all: text, hasSecrets: isSecret } = await resolvePlanned(keyOptions);
-            if (text === UNKNOWN) return;
-            const isDeployed = hasDeployedOptions(await context.readChildren(), text);
-            const { lockouts, doubts } = checkKeyOptions(name, text, {
-                isDeployed,
-                isSecret,
-                now: new Date(),
-            });
-            for (const warning of lockouts) warnNow(warning, this);
-            for (const warning of doubts) warn(warning, this);
-        });
-        const deployedKeys = context.readChildren().then(findDeployedKeys);
-        const arnScope = getArnScope(aws, this);
+        const optionsChecked = context.guard(() => checkKeyOptions(context, keyOptions));
+        const scope = getArnScope(aws, this);
+        // An invalid argument is reported as such, and not as a lock-out.
+        const roles = Promise.all([validated, optionsChecked]).then(() => readers);
         const passed = this.startAccessCheck(context, {
-            args: parsed,
-            // An invalid argument is reported as such, and not as a lock-out.
-            inputs: {
-                roles: Promise.all([validated, optionsChecked]).then(() => readers),
-                scope: arnScope,
-                keyOptions,
-                tag,
-            },
-            listSettings: () => (read) => listRotationSettings(read, config),
-            describe: (planned) => describeAccess(name, config.user, planned),
+            args,
+            inputs: { roles, scope, keyOptions, tag },
+            listSettings: () => (read) => listRotationSettings(read, args),
+            describe: (planned) => describeAccess(name, args.user, planned),
             described: ["role"],
             readDeployed: (evidence) => readDeployedGates(name, evidence),
         });
-        const afterChecks = createInputGate(passed);
-
-        const storage = createRotationStore(
-            context,
-            arnScope,
-            kmsKeyArn === undefined ? undefined : afterChecks(kmsKeyArn),
-            deployedKeys.then(({ hasOwnKey }) => hasOwnKey),
-        );
-        const { secret, table } = storage;
-        const resourceArns = pulumi.output({
-            secretArn: secret.arn,
-            kmsKeyArn: storage.kmsKeyArn,
-            formerKeyArns: deployedKeys.then(({ arns }) => [...arns]),
-            tableArn: table.arn,
-        });
-        const prerequisites = createFunctionPrerequisites(
-            aws,
-            context,
-            config.logRetentionDays,
-            parsed.permissionsBoundary,
-        );
-        const { role } = prerequisites;
-        const { user, overlapSeconds, maxAbsent, keyType, address } = config;
-        const workerAccess = this.declareLater(tag, (known) =>
-            createWorkerAccess(aws, context, {
-                tag: known,
-                suffix: `${user}-${hashWorkerTag(known)}`,
-                scope: arnScope,
-                role,
-                // This holds back the SSM document, and with it every change on the workers.
-                ownerArn: afterChecks(secret.arn),
-                buildContent: (marker) =>
-                    pulumi.output({ user, keyOptions, marker }).apply(buildAuthorizedKeysDocument),
-            }),
-        );
-        const policyArgs = pulumi.all([arnScope, resourceArns]);
-        const lambdaPolicy = policyArgs.apply((values) => buildRotationFunctionPolicy(...values));
-        const policies = [
-            workerAccess.then(({ policy }) => policy),
-            createRolePolicy(aws, context, "function-policy", role, lambdaPolicy),
-        ];
-        const settings: pulumi.Output<RotationSettings> = pulumi.output({
-            secretArn: secret.arn,
-            table: table.name,
-            document: pulumi.output(workerAccess.then(({ document }) => document.name)),
-            user,
-            tag,
-            overlapSeconds,
-            maxAbsent,
-            keyType,
-            address,
-        });
-        const { lambda, networkPolicies } = createPackagedFunction(aws, context, prerequisites, {
-            component: "SshKeyRotation",
-            description: "Changes an SSH key, and keeps it working on every worker",
-            bundle: "rotation.js",
-            variables: { [SETTINGS_VARIABLE]: pulumi.jsonStringify(settings) },
-            // This is Lambda's maximum, because the function waits for the workers.
-            timeout: 900,
-            // In MB. The function needs only 150 MB, but Lambda allots CPU in proportion to memory. Testing the key with
-            // SSH logins to hundreds of workers needs half a vCPU.
-            memorySize: 1024,
-            vpc: vpc && afterChecks(vpc),
-            dependsOn: policies,
-        });
-        const lifecycle = this.declareLater(workerAccess, ({ suffix, document }) => {
-            const input = pulumi.jsonStringify({ action: "release", document: document.name, user, tag });
-            return createLifecycleInvocation(
-                aws,
-                context,
-                suffix,
-                { functionName: lambda.name, input },
-                policies,
-            );
-        });
-        const readerPolicy = policyArgs.apply((values) => buildReaderPolicy(...values));
-        const readerPolicies = grantToRoles(aws, context, "reader", readers, readerPolicy, afterChecks);
-        const alarmResources =
-            alarms === undefined
-                ? []
-                : createRotationAlarms(context, alarms, {
-                      scope: arnScope,
-                      permissionsBoundary: parsed.permissionsBoundary,
-                      secret,
-                      lambda,
-                      prerequisites,
-                      readers: Object.values(readers),
-                      gate: afterChecks,
-                      reconcileSeconds: config.reconcileSeconds,
-                  });
-        // `destroy` deletes this schedule first, so it cannot reinstall removed keys.
-        const reconcileSchedule = scheduleReconciliation(aws, { ...context, protection: {} }, lambda, {
-            description: "Brings SSH keys up to date on workers that were away, or are new",
-            everySeconds: config.reconcileSeconds,
-            after: [lifecycle],
-        });
-        const instanceSubscriptions = subscribeToInstances(aws, context, {
-            lambda,
-            role,
-            tag,
-            after: [lifecycle],
-        });
-        const triggers = [lifecycle, reconcileSchedule, ...instanceSubscriptions];
-        const after = [...triggers, ...networkPolicies, ...readerPolicies, ...alarmResources];
-        scheduleRotation(context, config, { secret, lambda, scope: arnScope, after });
-        this.recordAccess({ after: [lifecycle, ...readerPolicies] });
-
-        this.secretArn = secret.arn;
-        this.kmsKeyArn = storage.kmsKeyArn;
-        this.workerTag = pulumi.output(tag);
-        this.tableName = table.name;
-        this.functionName = lambda.name;
-        this.logGroupName = prerequisites.logGroup.name;
-        this.readPolicy = pulumi.jsonStringify(readerPolicy);
-        this.registerOutputs(this.collectOutputs());
+        const declareLater = this.declareLater.bind(this);
+        return { ...context, aws, args, scope, tag, afterChecks: createInputGate(passed), declareLater };
     }
 }

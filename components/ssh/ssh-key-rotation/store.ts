@@ -1,43 +1,31 @@
 /** Creates SshKeyRotation's secret, its KMS key, and the table that records which machines have which SSH keys. */
-import type { Table } from "@pulumi/aws/dynamodb/table";
-import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../shared/aws/policies";
-import type { ComponentContext } from "../../shared/children/context";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import { createWorkersTable } from "../packaged-function";
-import { aws } from "./aws";
-import { buildSecretKeyPolicy } from "./policies";
+import type { SshContext } from "../context";
+import { buildSecretKeyPolicy, buildRotationFunctionPolicy, buildReaderPolicy } from "./policies";
 
 /** How long a deleted secret or KMS key can be restored. */
 const RECOVERY_DAYS = 30;
 
-export interface RotationStore {
-    readonly secret: Secret;
-    readonly kmsKeyArn: pulumi.Output<string>;
-    readonly table: Table;
-}
+export type RotationStore = ReturnType<typeof createRotationStore>;
 
 /**
- * @param customKeyArn the user's KMS key, to use instead of a key that the component creates
- * @param hasOwnKey whether an earlier deployment created a KMS key. That key is still declared when `customKeyArn` is
- * set, because old versions of the secret may need it.
+ * Also returns the policies for the secret and the table.
+ * @param givenKeyArn the user's KMS key. One that an earlier deployment created is still declared, because old versions
+ * of the secret may need it.
  */
-export function createRotationStore(
-    context: ComponentContext,
-    scope: pulumi.Output<ArnScope>,
-    customKeyArn: pulumi.Output<string> | undefined,
-    hasOwnKey: Promise<boolean>,
-): RotationStore {
-    const { name, parent, tags, protection } = context;
+export function createRotationStore(context: SshContext, givenKeyArn: pulumi.Input<string> | undefined) {
+    const { aws, name, parent, tags, protection, scope } = context;
+    const children = context.readChildren();
+    const useGivenKey = async (arn: pulumi.Output<string>) => {
+        if (findOutputs(await children, "key") !== undefined) createKmsKey(context);
+        return arn;
+    };
     const kmsKeyArn =
-        customKeyArn === undefined
-            ? createKmsKey(context, scope)
-            : pulumi.output(
-                  hasOwnKey.then((isDeployed) => {
-                      if (isDeployed) createKmsKey(context, scope);
-                      return customKeyArn;
-                  }),
-              );
+        givenKeyArn === undefined
+            ? createKmsKey(context)
+            : pulumi.output(useGivenKey(context.afterChecks(givenKeyArn)));
     const secret = new (aws("secretsmanager/secret").Secret)(
         `${name}-secret`,
         {
@@ -49,20 +37,31 @@ export function createRotationStore(
         },
         { parent, ...protection },
     );
-    return { secret, kmsKeyArn, table: createWorkersTable(aws, context) };
+    const table = createWorkersTable(context);
+    const formerKeyArns = children.then(listDeployedKeys);
+    const arns = pulumi.output({ secretArn: secret.arn, kmsKeyArn, formerKeyArns, tableArn: table.arn });
+    const functionPolicy = pulumi.all([scope, arns]).apply((known) => buildRotationFunctionPolicy(...known));
+    const readerPolicy = pulumi.all([scope, arns]).apply((known) => buildReaderPolicy(...known));
+    return { secret, kmsKeyArn, table, functionPolicy, readerPolicy };
 }
 
-function createKmsKey(context: ComponentContext, scope: pulumi.Output<ArnScope>): pulumi.Output<string> {
+/** Lists the KMS keys in the function's deployed policy, which may still encrypt versions of the secret (docs/adr/0015). */
+function listDeployedKeys(children: readonly DeployedChild[]): string[] {
+    const policy = findOutputs(children, "function-policy")?.policy;
+    return String(policy).match(/arn:[\w-]+:kms:[\w-]+:\d+:key\/[\w-]+/g) ?? [];
+}
+
+function createKmsKey({ aws, name, parent, tags, protection, scope }: SshContext): pulumi.Output<string> {
     return new (aws("kms/key").Key)(
-        `${context.name}-key`,
+        `${name}-key`,
         {
             description:
                 "Encrypts an SSH key. Without it, nobody can read that, and the next one takes its place.",
             enableKeyRotation: true,
             deletionWindowInDays: RECOVERY_DAYS,
             policy: scope.apply((arnScope) => JSON.stringify(buildSecretKeyPolicy(arnScope))),
-            tags: context.tags,
+            tags,
         },
-        { parent: context.parent, ...context.protection },
+        { parent, ...protection },
     ).arn;
 }

@@ -1,40 +1,45 @@
-/** Has Secrets Manager invoke SshKeyRotation's Lambda function for each rotation. */
-import type { Function as LambdaFunction } from "@pulumi/aws/lambda/function";
+/** Declares what invokes SshKeyRotation's Lambda function: the schedules, and the events of instances. */
 import type { Secret } from "@pulumi/aws/secretsmanager/secret";
-import type * as pulumi from "@pulumi/pulumi";
-import type { ArnScope } from "../../shared/aws/policies";
 import { listDependencies, type Children } from "../../shared/pulumi/chain";
-import type { ComponentContext } from "../../shared/children/context";
-import { aws } from "./aws";
+import type { SshContext } from "../context";
+import { scheduleReconciliation } from "../packaged-function";
+import { subscribeToInstances } from "../instance-events";
 import type { RotationConfig } from "./config";
+import type { RotationFunction } from "./rotation-function";
 
-/** Enables rotation. It has Pulumi's `protect` and depends on all other children, so a refused destroy deletes none. */
-export function scheduleRotation(
-    { name, parent, protection }: ComponentContext,
-    { schedule, window, rotateImmediately }: RotationConfig,
-    options: {
-        readonly secret: Secret;
-        readonly lambda: LambdaFunction;
-        readonly scope: pulumi.Output<ArnScope>;
-        readonly after: Children;
-    },
+/** The rotation has Pulumi's `protect` and depends on all other children, so a refused destroy deletes none. */
+export function createTriggers(
+    context: SshContext,
+    { schedule, window, rotateImmediately, reconcileSeconds }: RotationConfig,
+    secret: Secret,
+    { lambda, role, lifecycle, networkPolicies }: RotationFunction,
+    others: Children,
 ): void {
+    const { aws, name, parent, protection, scope } = context;
+    // `destroy` deletes this schedule first, so it cannot reinstall removed keys.
+    const reconciliation = scheduleReconciliation({ ...context, protection: {} }, lambda, {
+        description: "Brings SSH keys up to date on workers that were away, or are new",
+        everySeconds: reconcileSeconds,
+        after: [lifecycle],
+    });
+    const events = subscribeToInstances(context, lambda, role, [lifecycle]);
+    const after = [lifecycle, reconciliation, ...events, ...networkPolicies, ...others];
     const permission = new (aws("lambda/permission").Permission)(
         `${name}-rotation-permission`,
         {
             action: "lambda:InvokeFunction",
-            function: options.lambda.name,
+            function: lambda.name,
             principal: "secretsmanager.amazonaws.com",
-            sourceAccount: options.scope.apply(({ account }) => account),
-            sourceArn: options.secret.arn,
+            sourceAccount: scope.apply(({ account }) => account),
+            sourceArn: secret.arn,
         },
         { parent },
     );
     new (aws("secretsmanager/secretRotation").SecretRotation)(
         `${name}-rotation`,
         {
-            secretId: options.secret.id,
-            rotationLambdaArn: options.lambda.arn,
+            secretId: secret.id,
+            rotationLambdaArn: lambda.arn,
             rotateImmediately,
             rotationRules: {
                 scheduleExpression: schedule,
@@ -42,6 +47,6 @@ export function scheduleRotation(
             },
         },
         // Secrets Manager immediately checks that it may invoke the function.
-        { parent, ...protection, dependsOn: listDependencies([permission, ...options.after]) },
+        { parent, ...protection, dependsOn: listDependencies([permission, ...after]) },
     );
 }

@@ -14,6 +14,9 @@ import { buildClusterArgs, buildPkiArgs } from "./parts";
 import { createDevelopmentSchema } from "./schema";
 import { Component } from "../../shared/component";
 import { quoteArgument } from "../../../provider/shared/text/naming";
+import type { Context } from "../../shared/children/context";
+import { withMockFallback } from "../../shared/pulumi/mock-fallback";
+import type { Settings } from "../../shared/arguments/schema";
 
 /**
  * A Vault to try things out, which one `pulumi up` deploys from a machine that reaches the VPC. It has one on-demand
@@ -41,53 +44,19 @@ export class DevelopmentVault extends Component {
     constructor(name: string, args: DevelopmentVaultArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:DevelopmentVault" }, name, opts);
         const parsed = this.parseArgs(args, createDevelopmentSchema(name));
-        const { serverName, folder } = parsed;
         loadVault("DevelopmentVault");
-
-        const hierarchy = createDevelopmentHierarchy(
-            name,
-            { intermediate: {}, server: { dnsNames: [serverName] } },
-            { parent: this, kind: "DevelopmentVault", subjectPrefix: "Portcullis" },
-        );
-        const tls = buildAuthorityTls(
-            hierarchy.signed,
-            buildAuthorityFiles(hierarchy.signed, hierarchy.privateKey),
-        );
-        const cluster = new VaultCluster(name, buildClusterArgs(parsed, tls), { parent: this });
-        const address = pulumi.output(parsed.address ?? cluster.url);
-        const administrator = createAdministrator(name, this);
         const context = this.createChildContext({ deletionProtection: false });
-        const files = writeSignInFiles(
-            resolve(folder, pulumi.getStack(), name),
-            tls.authorities,
-            administrator,
-            context.guard,
-        );
-        const { initialization, provider } = initializeVault(
+        const { tls, signIssuer } = createAuthority(context, parsed.serverName);
+        const cluster = new VaultCluster(name, buildClusterArgs(parsed, tls), { parent: this });
+        const { initialization, provider, environment } = initializeCluster(
             context,
+            parsed,
             cluster,
-            {
-                address,
-                caCertificatePem: tls.authorities,
-                administrators: [{ name: ADMINISTRATOR, certificatePem: administrator.certificatePem }],
-                development: administrator,
-            },
-            {
-                caCertFile: files.caCertFile,
-                authLoginCert: {
-                    name: `administrator-${ADMINISTRATOR}`,
-                    certFile: files.certFile,
-                    keyFile: files.keyFile,
-                },
-            },
+            tls.authorities,
         );
-        const pki = new VaultPki(
-            `${name}-pki`,
-            buildPkiArgs(parsed, cluster.url),
-            // What is inside Vault goes with its node, so a destroy works even if the node is gone.
-            { parent: this, provider, dependsOn: initialization, deletedWith: this },
-            hierarchy.signIssuer,
-        );
+        // What is inside Vault goes with its node, so a destroy works even if the node is gone.
+        const inVault = { parent: this, provider, dependsOn: initialization, deletedWith: this };
+        const pki = new VaultPki(`${name}-pki`, buildPkiArgs(parsed, cluster.url), inVault, signIssuer);
         inform(
             `For development only: the keys of the root CA and of the administrator are in the state, and one node has the only copy of the data. To sign in, run the output ${quoteArgument("environment")} in your shell, then \`bao login -method=cert\`.`,
             this,
@@ -98,9 +67,43 @@ export class DevelopmentVault extends Component {
         this.loadBalancerDnsName = cluster.loadBalancerDnsName;
         this.caBundle = tls.authorities;
         this.signPath = pki.signPath;
-        this.environment = pulumi
-            .all([address, files])
-            .apply(([url, paths]) => formatEnvironment(url, serverName, paths));
+        this.environment = environment;
         this.registerOutputs(this.collectOutputs());
     }
+}
+
+function createAuthority({ kind, name, parent }: Context, serverName: string) {
+    const args = { intermediate: {}, server: { dnsNames: [serverName] } };
+    const owner = { parent, kind, subjectPrefix: "Portcullis" };
+    const { signed, privateKey, signIssuer } = createDevelopmentHierarchy(name, args, owner);
+    const certificates = withMockFallback(signed.certificates, {});
+    return {
+        tls: buildAuthorityTls(certificates, buildAuthorityFiles(certificates, privateKey)),
+        signIssuer,
+    };
+}
+
+/** Creates the administrator, and the Vault provider that signs in with the administrator's files. */
+function initializeCluster(
+    context: Context,
+    args: Settings<DevelopmentVaultArgs, typeof createDevelopmentSchema>,
+    cluster: VaultCluster,
+    roots: pulumi.Output<string>,
+) {
+    const address = pulumi.output(args.address ?? cluster.url);
+    const development = createAdministrator(context.name, context.parent);
+    const folder = resolve(args.folder, pulumi.getStack(), context.name);
+    const files = writeSignInFiles(folder, roots, development, context.guard);
+    const administrators = [{ name: ADMINISTRATOR, certificatePem: development.certificatePem }];
+    const { caCertFile, certFile, keyFile } = files;
+    const vault = initializeVault(
+        context,
+        cluster,
+        { address, caCertificatePem: roots, administrators, development },
+        { caCertFile, authLoginCert: { name: `administrator-${ADMINISTRATOR}`, certFile, keyFile } },
+    );
+    const environment = pulumi
+        .all([address, files])
+        .apply(([url, paths]) => formatEnvironment(url, args.serverName, paths));
+    return { ...vault, environment };
 }

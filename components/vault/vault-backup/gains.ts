@@ -1,10 +1,11 @@
 /** Pairs the arguments of VaultBackup that can let somebody new get at snapshots with their deployed values. */
-import { compareRole, type WorkloadRole } from "../../kubernetes/role-gains";
+import { compareRole } from "../../kubernetes/role-gains";
 import { CA_BUNDLE, readField, type ListSettings, type Setting } from "../../shared/access/gains";
 import { readFlag, readList, readText, type ReadValue } from "../../shared/access/setting-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import type { ParsedBackupArgs } from "./schema";
 import type { BackupSettings } from "./settings";
+import type { Identity } from "./storage/identity";
 
 const RIGHTS = {
     save: "write snapshots",
@@ -50,7 +51,7 @@ export function listCaBundles({ vault, existingBucket }: ParsedBackupArgs): List
 export function compareBackup(
     { existingBucket, copyTo, drill, podIdentity, vault, permissionsBoundary, ...args }: ParsedBackupArgs,
     { copy }: BackupSettings,
-    roles: Readonly<Record<string, WorkloadRole | undefined>>,
+    roles: Readonly<Record<string, Identity | undefined>>,
 ): ListSettings {
     const identity = podIdentity ? "podIdentity" : "oidcProviderArn";
     const store = existingBucket ? "existingBucket.endpoint" : "pod.env";
@@ -88,7 +89,11 @@ export function compareBackup(
         return [
             ...Object.entries(RIGHTS).flatMap(([job, may]) =>
                 roles[job]
-                    ? compareRole(read, roles[job], permissionsBoundary, [`${job}-role`, identity, may])
+                    ? compareRole(read, roles[job].trustPolicy, permissionsBoundary, [
+                          `${job}-role`,
+                          identity,
+                          may,
+                      ])
                     : [],
             ),
             region !== undefined && ["podIdentity.region", read("save-association", "region"), region, PLACE],

@@ -5,7 +5,6 @@ import { certificateCovers, listenerAccepts } from "../../api/names";
 import { validateCertificateTiming } from "../renewal";
 import { listRequests, REQUEST_CHECKS } from "./certificate-requests";
 import { findHostNameProblem } from "./fields";
-import { checkOwnCertificates } from "./own-certificates";
 import { getIssuer, type PlanRule } from "../secrets";
 import { nameArgument, spellArgument } from "../../../../provider/shared/text/naming";
 
@@ -83,6 +82,26 @@ const checkCoverage: PlanRule = ({ certificates }, { uses }, refuse) => {
             continue;
         const reason = `None of the ${spellArgument("dnsNames")} covers "${hostname}", which the listener "${listener.name}" serves with this certificate ("*" covers exactly one label). Add that name, or remove ${spellArgument("dnsNames")}.`;
         refuse(`certificates["${listener.secretName}"].dnsNames`, reason);
+    }
+};
+
+/** cert-manager must not overwrite a certificate that the user supplies. */
+const checkOwnCertificates: PlanRule = (args, { uses }, refuse) => {
+    const { certificates } = args;
+    for (const { index, name, secretName, secretNamespace, hasOwnCertificate } of uses) {
+        if (!hasOwnCertificate) continue;
+        // cert-manager only writes this Gateway's secrets in the Gateway's namespace, so a secret elsewhere is safe.
+        if (secretNamespace !== undefined && secretNamespace !== args.namespace) continue;
+        const conflictingListener = uses.find(
+            (listener) => listener.secretName === secretName && !listener.hasOwnCertificate,
+        );
+        if (certificates !== undefined && secretName in certificates) {
+            const reason = `This certificate would overwrite your own certificate for the listener "${name}". Remove it, or remove that listener's ${spellArgument("ownCertificate")}.`;
+            refuse(`certificates["${secretName}"]`, reason);
+        } else if (conflictingListener !== undefined) {
+            const reason = `The certificate issued for the listener "${conflictingListener.name}" would overwrite yours. Use another secret for that listener, or set ${spellArgument("ownCertificate")} there too.`;
+            refuse(`listeners[${index}].tls.certificateRefs`, reason);
+        }
     }
 };
 

@@ -7,7 +7,7 @@ import { withoutDependencies } from "../../../shared/pulumi/output-dependencies"
 import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { inform } from "../../../shared/pulumi/warn";
 import type { ObjectInputs } from "../inputs";
-import { GATEWAY_API, type OwningComponent } from "../resources";
+import { GATEWAY_API, type GatewayContext } from "../resources";
 import { liveObjectSchema, type LiveObject, type Problem } from "./conditions";
 import { getFirstDelay, getNextDelay, GRACE_MS, type WaitPolicy } from "./schedule";
 
@@ -34,7 +34,7 @@ export class StatusReader {
     #count = 0;
 
     constructor(
-        private readonly owner: OwningComponent,
+        private readonly owner: GatewayContext,
         readonly target: ReadTarget,
     ) {}
 
@@ -43,7 +43,7 @@ export class StatusReader {
         findProblems: (live: LiveObject) => readonly Problem[] | Promise<readonly Problem[]>,
         policy: WaitPolicy,
     ): Promise<readonly Problem[]> {
-        const { component, args } = this.owner;
+        const { parent, args } = this.owner;
         let [waitedMs, delayMs] = [0, getFirstDelay(policy)];
         let problems: readonly Problem[];
         do {
@@ -55,7 +55,7 @@ export class StatusReader {
             if (delayMs > 0 && waitedMs === GRACE_MS)
                 inform(
                     `Waiting up to ${args.readyTimeout} for the ${this.target.kind} "${this.target.name}". ${problems[0]?.text ?? ""}.`,
-                    component,
+                    parent,
                 );
         } while (delayMs > 0);
         return problems;
@@ -87,7 +87,7 @@ export class StatusReader {
             props,
             {
                 id: namespace === undefined ? name : `${namespace}/${name}`,
-                parent: this.owner.component,
+                parent: this.owner.parent,
                 additionalSecretOutputs: hasSecrets ? ["metadata", "spec", "status", "__inputs"] : [],
                 // The SDK drops the inputs of a read. This puts them back before other transformations run.
                 transformations: [({ opts }) => ({ props, opts })],

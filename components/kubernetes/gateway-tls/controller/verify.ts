@@ -9,8 +9,8 @@ import { isRenderingYaml } from "../../../shared/kubernetes/rendering";
 import type { DeployedChild, ReadChildren } from "../../../shared/state/find-deployment";
 import { inform, warnNow } from "../../../shared/pulumi/warn";
 import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
-import type { CertificateContext, DeclaredCertificate } from "../certificate-resources";
-import type { DeclaredObject } from "../resources";
+import type { DeclaredCertificate } from "../certificate-resources";
+import type { DeclaredObject, GatewayContext } from "../resources";
 import { findGatewayProblems, findRouteProblems, liveMetadataSchema, type Problem } from "./conditions";
 import { isFatal, type WaitPolicy } from "./schedule";
 import { describeUnknownClass } from "./unknown-class";
@@ -26,8 +26,6 @@ interface Declarations {
     readonly gateway: ControlledObject;
     readonly routes: readonly ControlledObject[];
     readonly certificates: readonly DeclaredCertificate[];
-    /** Unlike the context's, this includes the reads. */
-    readonly readChildren: ReadChildren;
 }
 
 interface StoredObject {
@@ -45,20 +43,24 @@ interface Report {
 
 const nameSchema = z.object({ name: z.string(), namespace: z.string() });
 
-/** No resource waits for the result, so the program may go on to install the controller, or whatever else is missing. */
+/**
+ * No resource waits for the result, so the program may go on to install the controller, or whatever else is missing.
+ * @param readAll unlike the context's `readChildren`, this includes the reads
+ */
 export async function verifyWithController(
-    context: CertificateContext,
+    context: GatewayContext,
     declared: Declarations,
-): Promise<void> {
-    const { component, args } = context;
-    const [plan, children] = await Promise.all([context.plan, declared.readChildren()]);
+    readAll: ReadChildren,
+) {
+    const { parent, args } = context;
+    const [plan, children] = await Promise.all([context.plan, readAll()]);
     if (plan === undefined || !canRunProviders()) return;
     const [gateway, ...others] = await Promise.all(
         [declared.gateway, ...declared.routes].map((object) => findStored(context, object, children)),
     );
     if (gateway === undefined) return;
     const routes = others.filter((route) => route !== undefined);
-    const isRendering = await isRenderingYaml(component);
+    const isRendering = await isRenderingYaml(parent);
     if (isRendering || args.waitForReady === false) {
         const { target } = gateway.reader;
         if (
@@ -67,7 +69,7 @@ export async function verifyWithController(
         )
             inform(
                 `The ${target.kind} "${target.name}" and its routes are not verified. Once it is applied, \`${formatDescribeCommand(target)}\` shows whether its controller accepts it.`,
-                component,
+                parent,
             );
         return;
     }
@@ -78,7 +80,7 @@ export async function verifyWithController(
 
 /** Waits until the object is stored. Returns undefined if it is not, as in the preview of its creation. */
 async function findStored(
-    context: CertificateContext,
+    context: GatewayContext,
     { resource, ...object }: ControlledObject,
     children: readonly DeployedChild[],
 ): Promise<StoredObject | undefined> {
@@ -104,13 +106,13 @@ async function listUnissuedSecrets(certificates: readonly DeclaredCertificate[])
 }
 
 async function requireAccepted(
-    context: CertificateContext,
+    context: GatewayContext,
     gateway: StoredObject,
     routes: readonly StoredObject[],
     unissuedSecrets: readonly string[],
 ): Promise<void> {
-    const { args, deployed } = context;
-    const hasPredecessor = (await deployed.readChildren()).some(
+    const { args, readChildren } = context;
+    const hasPredecessor = (await readChildren()).some(
         ({ type, outputs }) =>
             /:(Gateway|ListenerSet)$/.test(type) &&
             liveMetadataSchema.safeParse(outputs.metadata).data?.uid !== gateway.version?.uid,
@@ -141,7 +143,7 @@ async function requireAccepted(
 }
 
 async function reportProblems(
-    { component, deployed }: CertificateContext,
+    { parent, guard }: GatewayContext,
     reports: readonly Report[],
     policy: WaitPolicy,
 ): Promise<void> {
@@ -154,10 +156,10 @@ async function reportProblems(
     for (const report of reports.filter((each) => each.problems.length > 0 && !failed.includes(each)))
         warnNow(
             `${describeReport(report, "is not verified, and may not serve yet")} The next update checks again.${hint}`,
-            component,
+            parent,
         );
     if (failed.length === 0) return;
-    await deployed.guard(() => {
+    await guard(() => {
         throw new PortcullisError({
             code: "ServiceError",
             problem: failed

@@ -4,19 +4,15 @@ import { z } from "zod";
 import { hasTestingMocks } from "../../../../provider/engine/classes/engine";
 import { parseValidItems } from "../../../../provider/engine/declarations";
 import { getProperty } from "../../../../provider/engine/inputs";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../../shared/state/find-deployment";
 import type { AccountSettings } from "../schema";
 import { nameArgument } from "../../../../provider/shared/text/naming";
 
 const ownRuleSchema = z.object({ ruleId: z.string(), isKept: z.literal(false).optional() });
 
-export function findPolicy(children: readonly DeployedChild[]): DeployedChild["outputs"] | undefined {
-    return children.find(({ suffix }) => suffix === "policy")?.outputs;
-}
-
 /** Returns whether the deployed program has turned the setting on. A refresh also stores what others have. */
 function hasApplied(children: readonly DeployedChild[], setting: string): boolean {
-    const outputs = findPolicy(children);
+    const outputs = findOutputs(children, "policy");
     return getProperty(outputs?.applied ?? outputs, setting) === true;
 }
 
@@ -25,7 +21,8 @@ export const isSessionDeployed = (children: readonly DeployedChild[]): boolean =
 
 export function hasOwnSecureMode(children: readonly DeployedChild[]): boolean {
     return (
-        hasApplied(children, "secureMode") && getProperty(findPolicy(children)?.found, "secureMode") !== true
+        hasApplied(children, "secureMode") &&
+        getProperty(findOutputs(children, "policy")?.found, "secureMode") !== true
     );
 }
 
@@ -51,24 +48,24 @@ export function describePendingSession(
     children: readonly DeployedChild[],
 ): pulumi.Output<object> | undefined {
     const { trustedSession, expiringKeys, secureMode, accessKeys, defaultRule, knownRules } = args;
-    const findOutputs = (suffix: string) => children.find((child) => child.suffix === suffix)?.outputs ?? {};
-    const isDeployed = trustedSession ? isSessionDeployed(children) : findPolicy(children) !== undefined;
+    const read = (suffix: string) => findOutputs(children, suffix) ?? {};
+    const isDeployed = trustedSession
+        ? isSessionDeployed(children)
+        : findOutputs(children, "policy") !== undefined;
     if ((trustedSession ?? expiringKeys) === undefined || (isDeployed && secureMode !== true))
         return undefined;
     // A program cannot name the key of a unit test's account, so every such preview would be refused.
     if (hasTestingMocks() && pulumi.runtime.isDryRun()) return undefined;
     const keys = Object.entries(accessKeys).map(([name, key]) => {
-        const { accessKeyId: adoptId = key.adoptId, since } = findOutputs(`key-${name}`);
+        const { accessKeyId: adoptId = key.adoptId, since } = read(`key-${name}`);
         const { lifetime, expirationDate, state } = key;
         // The user's name is only for the message, and may be that of a user who is still to be created.
         const userName = typeof key.userName === "object" ? `in ${nameArgument("userName")}` : key.userName;
         return { tag: `accessKeys.${name}`, lifetime, expirationDate, state, userName, adoptId, since };
     });
-    const listed = ["proof", "settled"]
-        .map(findOutputs)
-        .flatMap(({ rules, leftRules }) => [rules, leftRules]);
+    const listed = ["proof", "settled"].map(read).flatMap(({ rules, leftRules }) => [rules, leftRules]);
     const ruleIds = parseValidItems(ownRuleSchema, listed.flat()).map(({ ruleId }) => ruleId);
-    const { expire, dates } = findOutputs("keys");
+    const { expire, dates } = read("keys");
     // Which rules stay depends on the last two, so the session is unknown for as long as they are.
     return pulumi.secret({
         ...(trustedSession ?? expiringKeys),

@@ -7,10 +7,8 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { readLastOutputs } from "../../../shared/state/read-state";
 import { isObject } from "../../../shared/arguments/type-guards";
-import type { Authorities } from "../authority";
 import type { Client } from "../clients";
-
-export type RawSavedOutputs = Readonly<Record<string, unknown>>;
+import type { RawSavedOutputs, Setup } from "../setup";
 
 /**
  * The properties that are saved from the final proof. The final proof is the ApiAccessProof resource that checks, at
@@ -44,9 +42,8 @@ export async function readSavedOutputs(
  */
 export async function buildOutputsToSave(
     outputs: pulumi.Inputs,
-    { authorities, clients }: { readonly authorities: Authorities; readonly clients: readonly Client[] },
+    { authorities, clients, savedOutputs }: Setup,
     finalProof: ApiAccessProof,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): Promise<pulumi.Inputs> {
     const proofProperties = Object.fromEntries(
         SAVED_PROPERTIES.map((name): [string, unknown] => [name, Reflect.get(finalProof, name)]),

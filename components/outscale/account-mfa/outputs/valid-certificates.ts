@@ -13,7 +13,6 @@ import { MAX_NAMES } from "../../../../provider/shared/access/table";
 import { joinNamesTruncated } from "../../../../provider/shared/text/join-names";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { warnNow } from "../../../shared/pulumi/warn";
-import type { RawSavedOutputs } from "./saved-outputs";
 import type { Setup } from "../setup";
 
 /** A client's certificate that has not expired. The rules decide whether it gets in. */
@@ -26,9 +25,8 @@ const listSchema = z.array(listedCertificateSchema).optional().catch(undefined);
 
 /** The plan has no list while its `holders` imply it, and lags behind in a run that leaves it out. */
 export function listValidCertificates(
-    { clients, parent }: Setup,
+    { clients, parent, savedOutputs }: Setup,
     planList: pulumi.Output<unknown>,
-    savedOutputs: Promise<RawSavedOutputs | undefined>,
 ): pulumi.Output<ValidClientCertificate[]> {
     const pems = clients.map((client) => client.certificatePem);
     // A preview takes a missing output for an unknown one.

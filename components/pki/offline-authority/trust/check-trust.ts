@@ -1,9 +1,8 @@
 /** Compares an OfflineAuthority's roots and lists with the last deployment, and refuses what would cause an outage. */
-import type * as pulumi from "@pulumi/pulumi";
 import type { PublishedList } from "../../../../provider/pki/trust-record";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument, nameProperty } from "../../../../provider/shared/text/naming";
-import type { DeployedContext } from "../../../shared/children/context";
+import type { Context } from "../../../shared/children/context";
 import { inform, warn, warnNow } from "../../../shared/pulumi/warn";
 import { listRegisteredTrust } from "../../stack-trust";
 import type { DeclaredTrust } from "./declared-trust";
@@ -16,8 +15,7 @@ import { parseBundle } from "../../../../provider/pki/x509/issuance";
 
 /** Resolves to the lists to publish, once the change has passed. */
 export function checkTrust(
-    component: pulumi.Resource,
-    { kind, name, guard }: DeployedContext,
+    { kind, name, parent: component, guard }: Context,
     declared: DeclaredTrust,
     deployed: DeployedTrust,
     allowOutage: readonly string[],

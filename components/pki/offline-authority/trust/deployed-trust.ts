@@ -23,8 +23,6 @@ import type { ParsedCertificate } from "../../../../provider/pki/x509/parsed-cer
 import { parseUrn } from "../../../../provider/engine/engine-names";
 import type { DeployedContext } from "../../../shared/children/context";
 
-export type { AddressedList };
-
 /** The nodes of a VaultCluster load new TLS files every ten minutes. */
 export const SERVER_OVERLAP = "15m";
 

@@ -8,7 +8,7 @@ import { createAwsLoader } from "../../../shared/pulumi/aws";
 import { policyDocument } from "../../../shared/aws/policies";
 import { listLostStatements } from "../../../../provider/shared/iam/statements";
 import { nameArgument, nameProperty, quoteArgument } from "../../../../provider/shared/text/naming";
-import type { DeployedContext } from "../../../shared/children/context";
+import type { Context } from "../../../shared/children/context";
 import { warn, warnNow } from "../../../shared/pulumi/warn";
 import type { RevocationArgs } from "../args";
 
@@ -73,10 +73,9 @@ async function assertBucketIsNew(place: BucketPlace, parent: pulumi.Resource): P
 
 /** Returns the resources that must exist before a client can fetch the lists. */
 export async function declareListBucket(
-    { name, readChildren }: DeployedContext,
+    { name, parent, readChildren }: Context,
     { url: folder, bucketName, region: givenRegion, vpcEndpointIds, adopt = false }: RevocationArgs,
     lists: readonly PublishedList[],
-    parent: pulumi.Resource,
 ): Promise<pulumi.Resource[]> {
     if (bucketName === undefined) return [];
     const place = { bucket: bucketName, region: givenRegion };

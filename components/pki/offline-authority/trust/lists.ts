@@ -6,7 +6,7 @@ import {
     getListAddress,
     readListAddresses,
 } from "../../../../provider/pki/offline/list-address";
-import { CRL_RENEWAL } from "../../../../provider/pki/trust-record";
+import { CRL_RENEWAL, type AddressedList } from "../../../../provider/pki/trust-record";
 import { getIssuerKeyIdentifier } from "../../../../provider/pki/x509/certificates";
 import { formatTime } from "../../../../provider/pki/x509/chain";
 import {
@@ -19,19 +19,13 @@ import { sequence } from "../../../../provider/pki/x509/der-writer";
 import type { RegisteredTrust } from "../../stack-trust";
 import { isSignedBy, type RevocationList } from "../../../../provider/pki/x509/revocation-list";
 import { formatListProperty, type DeclaredTrust, type LabelledList } from "./declared-trust";
-import type { AddressedList, DeployedTrust } from "./deployed-trust";
+import type { DeployedTrust } from "./deployed-trust";
 import { chooseWording, nameArgument } from "../../../../provider/shared/text/naming";
+import { DAY_MS } from "../../../../provider/shared/duration";
 
-const WARNING_MS = 30 * 86_400_000;
+const WARNING_MS = 30 * DAY_MS;
 
-export interface CheckedLists {
-    readonly lists: readonly AddressedList[];
-    readonly failures: readonly CheckFailure[];
-    readonly warnings: readonly string[];
-    readonly dateWarnings: readonly string[];
-}
-
-export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now: Date): CheckedLists {
+export function checkLists(declared: DeclaredTrust, deployed: DeployedTrust, now: Date) {
     const lists: AddressedList[] = [];
     const failures: CheckFailure[] = [];
     for (const list of declared.lists) {

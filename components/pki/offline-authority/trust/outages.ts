@@ -1,7 +1,7 @@
 /** Finds the changes of roots and revocation lists that would make clients refuse a certificate in use. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { findListFolder, readListAddresses } from "../../../../provider/pki/offline/list-address";
-import { formatRootListRemoval } from "../../../../provider/pki/trust-record";
+import { formatRootListRemoval, type AddressedList } from "../../../../provider/pki/trust-record";
 import {
     formatCertificate,
     getShortFingerprint,
@@ -17,7 +17,7 @@ import { joinNames } from "../../../../provider/shared/text/join-names";
 import { locatePage } from "../../../../provider/shared/manual";
 import { nameArgument, quoteArgument } from "../../../../provider/shared/text/naming";
 import { formatListProperty, type DeclaredTrust } from "./declared-trust";
-import type { AddressedList, ChainInUse, DeployedTrust } from "./deployed-trust";
+import type { ChainInUse, DeployedTrust } from "./deployed-trust";
 import { getFileName } from "./lists";
 
 const FINISH = "run `pulumi up` without `--target` or `--exclude`, until it succeeds";
@@ -203,5 +203,5 @@ function formatUsers(chains: readonly ChainInUse[]): string {
 }
 
 function digest(data: Buffer | string): string {
-    return createHash("sha256").update(data).digest("hex").slice(0, 8);
+    return hash("sha256", data).slice(0, 8);
 }

@@ -1,10 +1,8 @@
 /** Publishes an OfflineAuthority's lists once they have passed the checks, and records them and the roots. */
-import type * as pulumi from "@pulumi/pulumi";
 import { TrustRecord } from "../../../../provider/pki/classes/trust-record";
-import type { ChainHistory } from "../../../../provider/pki/replaced-chains";
-import type { PublishedList, RecordedTrust } from "../../../../provider/pki/trust-record";
+import type { RecordedTrust } from "../../../../provider/pki/trust-record";
 import { compareWithChildren, reportGains } from "../../../shared/access/gains";
-import type { DeployedContext } from "../../../shared/children/context";
+import type { Context } from "../../../shared/children/context";
 import type { OfflineAuthorityArgs } from "../args";
 import { checkTrust } from "./check-trust";
 import { type DeclaredTrust, joinRoots } from "./declared-trust";
@@ -12,34 +10,19 @@ import { readDeployedTrust, type DeployedTrust } from "./deployed-trust";
 import { compareTrust } from "./gains";
 import { declareListBucket } from "./list-bucket";
 
-export interface PublishedTrust {
-    readonly lists: PublishedList[];
-    /** The record, which depends on all the rest. There is none without `revocation` and a root. */
-    readonly resources: pulumi.Resource[];
-    /** The chains of the last deployment. */
-    readonly history: ChainHistory | undefined;
-}
-
-export async function publishTrust(
-    parent: pulumi.ComponentResource,
-    context: DeployedContext,
-    args: OfflineAuthorityArgs,
-    trust: DeclaredTrust,
-): Promise<PublishedTrust> {
-    const { name, guard } = context;
+/**
+ * `resources` has the record, which depends on all the rest. There is none without `revocation` and a root. `history`
+ * has the chains of the last deployment.
+ */
+export async function publishTrust(context: Context, args: OfflineAuthorityArgs, trust: DeclaredTrust) {
+    const { name, parent, guard } = context;
     const { mode, revocation, allowOutage = [] } = args;
     const deployed = await guard(() => readDeployedTrust(context, new Date()));
     const { history } = deployed;
-    const lists =
-        mode === "development" ? [] : await checkTrust(parent, context, trust, deployed, allowOutage);
-    reportGains(
-        { ...context, parent },
-        compareWithChildren({ ...context, parent }, compareTrust(args, trust, deployed)),
-    );
+    const lists = mode === "development" ? [] : await checkTrust(context, trust, deployed, allowOutage);
+    reportGains(context, compareWithChildren(context, compareTrust(args, trust, deployed)));
     if (revocation === undefined && trust.roots.length === 0) return { lists, history, resources: [] };
-    const dependsOn = await guard(() =>
-        revocation ? declareListBucket(context, revocation, lists, parent) : [],
-    );
+    const dependsOn = await guard(() => (revocation ? declareListBucket(context, revocation, lists) : []));
     const inUse = trust.inUse.length === 0 ? undefined : [...trust.inUse];
     const planned = { roots: joinRoots(trust.roots), lists, bucketName: trust.bucketName, inUse };
     // Deleting a record is part of every change, whatever options the component has.

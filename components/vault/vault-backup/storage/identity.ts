@@ -25,7 +25,6 @@ import {
     type EncryptedLocation,
 } from "./policies";
 import { createRole, createRolePolicy, type RoleTag } from "../../../shared/aws/role";
-import type { WorkloadRole } from "../../../kubernetes/role-gains";
 
 /** A role's purpose, which is also the suffix of its service account's name. */
 export type RolePurpose = "save" | "prune" | "restore" | "copy" | "drill";
@@ -61,7 +60,8 @@ export interface RoleArgs {
     readonly copy: pulumi.Output<EncryptedLocation> | undefined;
 }
 
-export interface Identity extends WorkloadRole {
+export interface Identity {
+    readonly trustPolicy: pulumi.Output<PolicyDocument>;
     readonly role: Role;
     /** The resources that must exist before a pod can use the role. */
     readonly grants: readonly pulumi.Resource[];
