@@ -30,9 +30,15 @@ describe("CHANGELOG.md", () => {
         expect(listed).toEqual(recorded.reverse());
     });
 
-    test("has the steps from the release before in each release, because readers stop at their own", () => {
-        const origins = sections.map((section) => /(?<=^### Upgrade from ).*/m.exec(section)?.[0]);
-        expect(origins).toEqual([...versions.slice(1), undefined]);
+    test("and the page of earlier upgrades have the steps from each release in order, because readers stop at their own", () => {
+        const earlier = readFileSync("docs/reference/topics/earlier-upgrades.md", "utf8");
+        expect(sections[0]).toContain(`### Upgrade from ${String(versions[1])}\n`);
+        expect((changelog + earlier).match(/(?<=^###? Upgrade from ).*/gm)).toEqual(versions.slice(1));
+    });
+
+    test("has at most eight upgrade steps in a release", () => {
+        const counts = sections.map((section) => section.match(/^\d+\. /gm)?.length ?? 0);
+        expect(Math.max(...counts)).toBeLessThanOrEqual(8);
     });
 });
 

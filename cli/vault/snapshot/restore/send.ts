@@ -71,7 +71,7 @@ export async function sendSnapshot(
 export function describeTimeoutRemedy(limitMs = DEFAULT_READ_TIMEOUT_MS): string {
     const moveCloser = "Run the command on a host with a faster link, such as one in Vault's own network.";
     if (limitMs > DEFAULT_READ_TIMEOUT_MS) return moveCloser;
-    return `${moveCloser} Or, for a VaultCluster of 0.5.0 or earlier, first deploy this package's nodes: "A slow link" in ${locatePage("CHANGELOG.md")} shows how, also while Vault is down.`;
+    return `${moveCloser} Or, for a VaultCluster of 0.5.0 or earlier, first deploy this package's nodes: "A slow link" in ${locatePage("docs/reference/topics/earlier-upgrades.md")} shows how, also while Vault is down.`;
 }
 
 function describeTimeLimit(): string {

@@ -151,6 +151,6 @@ async function warnOfTakeovers(
     const authorities = await listForeignAuthorities(survey, mount).catch(() => []);
     if (authorities.length > 0)
         warn(
-            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another ${nameArgument("mount")}: see "Give back a PKI mount" in ${locatePage("CHANGELOG.md")}.`,
+            `The mount "${mount}" also holds ${formatContents(authorities)}, which VaultPki did not create, but this component sets the whole mount's URLs, lifetimes and default issuer. Give it another ${nameArgument("mount")}: see "Give back a PKI mount" in ${locatePage("docs/reference/topics/earlier-upgrades.md")}.`,
         );
 }

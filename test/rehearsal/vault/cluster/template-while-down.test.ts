@@ -149,7 +149,8 @@ describe("a ProductionVault of an earlier release", function () {
         const instances = await refreshes.instances();
         await node.end();
 
-        const [, target] = /--target '(.+)'/.exec(shellBlocks("CHANGELOG.md", "A slow link").join()) ?? [];
+        const commands = shellBlocks("docs/reference/topics/earlier-upgrades.md", "A slow link");
+        const [, target] = /--target '(.+)'/.exec(commands.join()) ?? [];
         assert.ok(target);
         const { stack } = await openToday({ rolling: false, snapshotFolder: directory });
         await stack.preview({ target: [target] });
