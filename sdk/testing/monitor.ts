@@ -26,10 +26,11 @@ export function createMonitorMethods(run: Run): object {
 
     const register = (resource: Registration, aliases: readonly string[]): Promise<StoredResource> => {
         const { urn, name } = resource;
-        if (formerUrns.has(urn)) return run.fail(new DeploymentError(name, `It is declared twice: ${urn}`));
+        const refuse = (reason: string) => run.fail(new DeploymentError(name, reason));
+        if (formerUrns.has(urn)) return refuse(`It is declared twice, as ${urn}. Rename one of the two.`);
         const old = [urn, ...aliases].map((candidate) => deployed.get(candidate)).find(Boolean);
         if (old !== undefined && claimed.has(old))
-            return run.fail(new DeploymentError(name, `It is declared twice, through an alias: ${old.urn}`));
+            return refuse(`It is declared twice, through an alias of ${old.urn}. Remove that alias.`);
         if (old !== undefined) claimed.add(old);
         formerUrns.set(urn, old?.urn ?? urn);
         return run.register(resource, old);

@@ -60,7 +60,7 @@ export async function assumeRole(
         throw new SignInFailed(
             "answer",
             `${options.endpoint.host} answered without credentials.`,
-            "Check AWS_ENDPOINT_URL_STS and AWS_ENDPOINT_URL: they may not point to STS.",
+            "If AWS_ENDPOINT_URL_STS or AWS_ENDPOINT_URL is set, check that it points to STS.",
         );
     }
     const arn = readXmlElement(response.body, "Arn");

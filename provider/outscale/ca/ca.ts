@@ -265,7 +265,7 @@ function fingerprintMismatchError(live: Ca, fingerprint: string): PortcullisErro
         code: "ServiceError",
         property: "caPem",
         problem: `The account reports fingerprint ${live.CaFingerprint} for ${live.CaId}, but the certificate has ${fingerprint}.`,
-        remedy: "No rule names the account's copy yet: add it to none. Run the update again, which compares them again. If they still differ, run `pulumi refresh`: the next update then replaces the copy.",
+        remedy: "Do not use this CA in a rule yet. Run the update again. If the fingerprints still differ, run `pulumi refresh`, and the next update replaces the account's copy.",
     });
 }
 

@@ -296,6 +296,6 @@ function findLiveRule(rules: readonly ApiRule[], record: RecordedRule): ApiRule 
     throw new PortcullisError({
         code: "AmbiguousMatch",
         problem: `Somebody has changed the access rule ${record.ruleId} since it was recorded.`,
-        remedy: "If you still want to retire the rule, record it again: run `pulumi up --replace` with the URN of its ApiAccessRuleRecord.",
+        remedy: "If you still want to retire the rule, record it again: run `pulumi up --replace '**::NAME-record'`, where NAME is this resource's name, as Pulumi prints it above.",
     });
 }

@@ -61,8 +61,8 @@ export async function revokeByAccessor(session: Session, accessor: string): Prom
             code: "Lockout",
             property: RECOVERY_TOKEN_VARIABLE,
             problem:
-                "The root token of an interrupted run still works. Without that token, it can only be revoked together with the tokens that were made under it, and there may be some.",
-            remedy: `Set ${RECOVERY_TOKEN_VARIABLE} to that token, and run again. If it is lost, give new tokens to those who got theirs from it, run \`bao token revoke -accessor ${accessor}\` as an administrator, and run again.`,
+                "The root token of an interrupted run still works, and may have child tokens. This run knows only its accessor, and revoking it by that would end its children too.",
+            remedy: `Set ${RECOVERY_TOKEN_VARIABLE} to that root token, and run again. If it is lost, give new tokens to those who got theirs from it, run \`bao token revoke -accessor ${accessor}\` as an administrator, and run again.`,
         });
     await revokeTokenTree(session, accessor);
     await waitUntilRevoked(async () => (await lookUpToken(session, accessor)) === undefined);

@@ -126,7 +126,7 @@ describe("portcullis credentials on its way out", () => {
         const { code, out, err } = await run({ AWS_ENDPOINT_URL_STS: `http://127.0.0.1:${port}` });
         assert.equal(
             err,
-            `portcullis: 127.0.0.1:${port} answered without credentials. Check AWS_ENDPOINT_URL_STS and AWS_ENDPOINT_URL: they may not point to STS.\n`,
+            `portcullis: 127.0.0.1:${port} answered without credentials. If AWS_ENDPOINT_URL_STS or AWS_ENDPOINT_URL is set, check that it points to STS.\n`,
         );
         assert.deepEqual([code, out], [11, ""]);
     });

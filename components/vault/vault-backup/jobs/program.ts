@@ -41,7 +41,7 @@ export function toSnapshotProgram(text: string): SnapshotProgram {
         throw new PortcullisError({
             code: "InvalidConfiguration",
             problem: `The script for VaultBackup's jobs has ${Buffer.byteLength(text)} bytes, but a ConfigMap allows at most ${CONFIG_MAP_LIMIT}.`,
-            remedy: "Install a published release of pulumi-portcullis.",
+            remedy: "Build pulumi-portcullis from unchanged sources with `npm pack`, and install that.",
         });
     }
     return { text, digest: createHash("sha256").update(text).digest("hex").slice(0, 10) };

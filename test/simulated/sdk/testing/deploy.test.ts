@@ -158,7 +158,9 @@ describe("deploy", () => {
     it("refuses two resources that claim the same deployed one", async () => {
         const stack = await deploy(() => new Bucket("a"));
         const program = () => ["b", "c"].map((name) => new Bucket(name, { aliases: [{ name: "a" }] }));
-        await expect(stack.update(program)).rejects.toThrow("declared twice, through an alias");
+        await expect(stack.update(program)).rejects.toThrow(
+            /declared twice, through an alias .+ Remove that alias/,
+        );
     });
 
     it("puts the user's mocks on top of the built-in ones", async () => {

@@ -80,6 +80,7 @@ describe("create", () => {
         expect(await rejection(retired.create(inputs, process.context))).toMatchObject({
             code: "AmbiguousMatch",
             problem: `Somebody has changed the access rule ${record.ruleId} since it was recorded.`,
+            remedy: expect.stringContaining("pulumi up --replace '**::NAME-record'"),
         });
         expect(accessOf(account)).toEqual(before);
         expect(process.changes()).toEqual([]);
