@@ -2,7 +2,7 @@
 import { expect, test } from "@jest/globals";
 import { ComponentResource, getStack, type runtime } from "@pulumi/pulumi";
 import { AuthBackendRole } from "@pulumi/vault/jwt/authBackendRole";
-import { FederatedCredentials } from "../../../sdk/aws";
+import { FederatedCredentials, SshCertificates } from "../../../sdk/aws";
 import { deploy, preview } from "../../../sdk/testing";
 import { VaultAccess } from "../../../sdk/vault";
 import { readBlock, runSource } from "../../support/shared/pages";
@@ -16,12 +16,18 @@ const mocks = {
 
 const toProgram = (heading: string) => () => {
     const source = readBlock("docs/operate/beyond-components.md", heading, "ts");
-    runSource(source, { FederatedCredentials, VaultAccess, getStack, jwt: { AuthBackendRole } });
+    runSource(source, {
+        FederatedCredentials,
+        SshCertificates,
+        VaultAccess,
+        getStack,
+        jwt: { AuthBackendRole },
+    });
 };
 
 test.each([
     ["Add a plain resource", "AuthBackendRole", { backend: "jwt-prod", roleName: "node-agent" }],
-    ["Change a child", "Role", { name: "deploy", forceDetachPolicies: true }],
+    ["Change a child", "Function", { memorySize: 2048 }],
     [REVIEW_STACK, "Role", { name: "review-12-deploy" }],
 ])("%s", async (heading, type, inputs) => {
     const [program, options] = [toProgram(heading), { stack: "review-12", mocks }];

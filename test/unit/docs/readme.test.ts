@@ -36,6 +36,14 @@ describe("the installation", () => {
     });
 });
 
+// The test that follows the guide holds the guide's sample.
+test("the sample of the review is part of the guide's", () => {
+    assertSays(
+        readBlock("docs/start/review.md", "Review a change", "text"),
+        readBlock("README.md", "Review any stack", "diff"),
+    );
+});
+
 describe("the role for GitHub Actions", () => {
     const HEADING = "A role for GitHub Actions";
     const source = readBlock("README.md", HEADING, "ts");

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "@jest/globals";
 import { transformSync } from "esbuild";
 import { LOCKOUT_EDIT, insertLine } from "../../../../tools/quickstart/program";
+import { readBlock } from "../../../support/shared/pages";
 
 const PROGRAM = "examples/outscale/index.ts";
 
@@ -29,7 +30,7 @@ test("the program compiles with the line that locks the operator out, and is wit
 });
 
 test("the README shows this program, without its comments", () => {
-    const { 1: shown = "" } = /```ts\n([^]*?)```/.exec(readFileSync("README.md", "utf8")) ?? [];
+    const shown = readBlock("README.md", "What a preview shows", "ts");
     const bare = (source: string) => transformSync(source, { loader: "ts", minifyWhitespace: true }).code;
     expect(bare(shown)).toBe(bare(readFileSync(PROGRAM, "utf8")));
 });
