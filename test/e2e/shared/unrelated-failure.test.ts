@@ -8,6 +8,7 @@ import { AccountMfa } from "../../../sdk";
 import { FederatedCredentials, SshCertificates, SshKeyRotation } from "../../../sdk/aws";
 import { HsmCluster } from "../../../sdk/cloudhsm";
 import { OfflineAuthority, VaultCluster } from "../../../sdk/vault";
+import { withAdvice } from "../../support/shared/advice";
 import { ACCOUNT, EC, OFFICE } from "../../support/outscale/account-program";
 import { shapeOf } from "../../support/outscale/staged-account";
 import { configFor, openDeployment } from "../../support/shared/deployment";
@@ -54,7 +55,12 @@ function declareOnAws(version: Version, tls: TlsFixture): void {
 
 describe("the sweeps of unrelated failures", () => {
     it("have a case for every component", () => {
-        assert.deepEqual(Object.values(SWEPT).flat().sort(), [...COMPONENTS.keys()].sort());
+        withAdvice(
+            "Add each component to SWEPT in test/support/unrelated-failure/sweep.ts, and two versions of it to that stack's program.",
+            () => {
+                assert.deepEqual(Object.values(SWEPT).flat().sort(), [...COMPONENTS.keys()].sort());
+            },
+        );
     });
 });
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { it } from "mocha";
 import ts from "typescript";
+import { withAdvice } from "../../support/shared/advice";
 import { isOwn, listEntryPoints } from "../../support/shared/releases/names";
 import { readManual, selectShown } from "../../support/shared/releases/shown-names";
 
@@ -52,5 +53,7 @@ it("each export is in the manual, or is a type that such an export of its subpat
             )
             .map(([name]) => `${owner}: ${name}`);
     });
-    assert.deepEqual(unneeded, []);
+    withAdvice("Show each of these exports on a page of docs/, or remove it from its file in sdk/.", () => {
+        assert.deepEqual(unneeded, []);
+    });
 });

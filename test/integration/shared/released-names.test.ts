@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { before, describe, it } from "mocha";
+import { withAdvice } from "../../support/shared/advice";
 import { listDeclaredNames } from "../../support/shared/releases/declared-names";
 import { listNames, type NameGroup } from "../../support/shared/releases/names";
 import { releasesWith } from "../../support/shared/releases/releases";
@@ -25,7 +26,12 @@ describe("the names that a manual showed", () => {
             const shown = readShownNames(release);
             assert.ok(shown.flatMap(({ names }) => names).length > 1_000);
             const steps = listUpgradeSteps(readFileSync("CHANGELOG.md", "utf8"), release.name);
-            assert.deepEqual(listMissingNames(shown, today, steps), []);
+            withAdvice(
+                "Keep each of these names, or add an upgrade step to CHANGELOG.md that has it in backticks, with its class or command.",
+                () => {
+                    assert.deepEqual(listMissingNames(shown, today, steps), []);
+                },
+            );
         });
     }
 });
@@ -36,9 +42,14 @@ describe("the children of a release's components", () => {
             const released = readFileSync(join(release.folder, "declared.txt"), "utf8").trim().split("\n");
             assert.ok(released.length > 150);
             const today = new Set(listDeclaredNames(release));
-            assert.deepEqual(
-                released.filter((each) => !today.has(each) && !today.has(`was ${each}`)),
-                [],
+            withAdvice(
+                "Give each of these children its old type and name, or an alias, in its component. Never change declared.txt.",
+                () => {
+                    assert.deepEqual(
+                        released.filter((each) => !today.has(each) && !today.has(`was ${each}`)),
+                        [],
+                    );
+                },
             );
         });
     }

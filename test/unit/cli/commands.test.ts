@@ -9,6 +9,7 @@ import {
     getCommandPath,
     runCommandLine,
 } from "../../../cli/shared/command-line";
+import { withAdvice } from "../../support/shared/advice";
 
 const helps = flattenCommands(createProgram()).map((command) => ({
     path: getCommandPath(command),
@@ -56,7 +57,9 @@ describe.each(helps)("the help of $path", ({ command, text }) => {
 
     test("has examples that can be typed", async () => {
         const examples = examplesIn(text);
-        expect(examples).not.toEqual([]);
+        withAdvice(`Add an example to the help of "${getCommandPath(command)}", in its command.ts.`, () => {
+            expect(examples).not.toEqual([]);
+        });
         for (const words of examples) {
             if (words[0] === "credentials") {
                 const asked = parseFlags(words.slice(1));
@@ -79,11 +82,16 @@ test("all commands print JSON, but those that print for shells and people", () =
         ({ command: { commands, options } }) =>
             commands.length === 0 && !options.some(({ long }) => long === "--json"),
     );
-    expect(without.map(({ path }) => path.replace("portcullis ", ""))).toEqual([
-        "ssh with",
-        "completion",
-        "help",
-    ]);
+    withAdvice(
+        `Give the command a --json flag. If it prints only for shells or people, list it in ${__filename}.`,
+        () => {
+            expect(without.map(({ path }) => path.replace("portcullis ", ""))).toEqual([
+                "ssh with",
+                "completion",
+                "help",
+            ]);
+        },
+    );
 });
 
 test("the variables of options have their names", () => {

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { findDependencies } from "../../../../components/shared/pulumi/output-dependencies";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { deploy } from "../../../../sdk/testing";
+import { withAdvice } from "../../../support/shared/advice";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
 import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
@@ -77,7 +78,14 @@ test.each(Object.keys(ARGUMENTS))(
             ...optional[kind],
             ...(count > 0 && { permissionsBoundary: pulumi.output(BOUNDARY) }),
         }));
-        expect(roles.map(({ inputs }) => inputs.permissionsBoundary)).toEqual(Array(count).fill(BOUNDARY));
+        withAdvice(
+            `Make each role of ${kind} with createRole, and give their number in ROLE_COUNTS of ${__filename}.`,
+            () => {
+                expect(roles.map(({ inputs }) => inputs.permissionsBoundary)).toEqual(
+                    Array(count).fill(BOUNDARY),
+                );
+            },
+        );
         expect(tagged.length).toBeGreaterThanOrEqual(count);
         const tags = Object.assign({ owner: "platform" }, base[kind]?.tags);
         expect(tagged).toMatchObject(tagged.map(({ name }) => ({ name, inputs: { tags } })));

@@ -6,6 +6,7 @@ import { afterAll, expect, test } from "@jest/globals";
 import { z } from "zod";
 import { REGISTRY } from "../../../../provider/registry";
 import type { TypeToken } from "../../../../provider/catalogue";
+import { withAdvice } from "../../../support/shared/advice";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { DRILL, EXISTING_BUCKET } from "../../../support/vault/snapshot/backup-arguments";
 import { LEAST, removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
@@ -134,6 +135,16 @@ test.each(pages)("the defaults on %s are those of the component", async (page) =
             if (!same && !FILLED_IN_LATER.includes(path)) wrong.push(`${path}: ${String(value)}`);
         }
     }
-    expect(wrong).toEqual([]);
-    expect([...untried]).toEqual([]);
+    withAdvice(
+        `Correct the default in args.ts or schema.ts of ${name}. If a service fills it in, add it to FILLED_IN_LATER in ${__filename}.`,
+        () => {
+            expect(wrong).toEqual([]);
+        },
+    );
+    withAdvice(
+        `No program of ${name} has the object for these defaults. Add one to listVariants in ${__filename}.`,
+        () => {
+            expect([...untried]).toEqual([]);
+        },
+    );
 });

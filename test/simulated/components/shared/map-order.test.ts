@@ -3,6 +3,7 @@ import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "@jest/globals";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { readGeneratedSchema } from "../../../../sdk/plugin/schema";
+import { withAdvice } from "../../../support/shared/advice";
 import { schemaPositions, stepsIn, valueAt } from "../../../support/shared/languages/positions";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { removeMaterial } from "../../../unit/components/vault/vault-pki/fixture";
@@ -109,7 +110,12 @@ describe.each(Object.keys(ARGUMENTS))("%s", (kind) => {
                             steps.every((step, index) => step === "entry" || step === each[index]),
                     ),
             );
-        expect(untried.map(({ path }) => path)).toEqual([]);
+        withAdvice(
+            `Give each of these maps of ${kind} two entries in programsWithMaps of test/unit/components/shared/programs.ts.`,
+            () => {
+                expect(untried.map(({ path }) => path)).toEqual([]);
+            },
+        );
     });
 
     test("declares the same in every order of its maps", async () => {

@@ -7,6 +7,7 @@ import { ARGUMENTS } from "../../../../generated/component-arguments";
 import { COMPONENTS } from "../../../../provider/catalogue";
 import { ANCHOR_TYPE } from "../../../../provider/engine/engine-names";
 import { deploy, type TestStack } from "../../../../sdk/testing";
+import { withAdvice } from "../../../support/shared/advice";
 import { getAnchorName } from "../../../support/shared/components/anchor";
 import { withOutputs } from "../../../support/shared/ordinary/positions";
 import { simulate, type State } from "../../../support/shared/ordinary/simulate";
@@ -127,7 +128,7 @@ function listUnanchored(state: State): readonly string[] {
 
 describe.each([...COMPONENTS.keys()])("%s", (kind) => {
     const row = new RegExp(`^\\| \`${kind}\` +\\| (yes|no) +\\| \\w`, "m").exec(PAGE)?.[1];
-    const answer = (): Answer => ANSWERS[kind] ?? assert.fail(`Add ${kind} to ANSWERS.`);
+    const answer = (): Answer => ANSWERS[kind] ?? assert.fail(`Add ${kind} to ANSWERS in ${__filename}.`);
     const smallest = (more: Bag = {}) => {
         const isNeeded = (name: string) =>
             ARGUMENTS[kind]?.[name]?.required ?? answer().needs?.split(" ").includes(name);
@@ -144,8 +145,13 @@ describe.each([...COMPONENTS.keys()])("%s", (kind) => {
         expect(listSelectors(staging).filter((each) => listSelectors(production).includes(each))).toEqual([]);
         const others = listNames(production).map(String);
         const shared = listNames(staging).flatMap((name) => (others.includes(String(name)) ? name[0] : []));
-        expect(new Set(shared)).toEqual(
-            new Set(Object.values(answer().shared ?? {}).flatMap((types) => types.split(/\s+/))),
+        withAdvice(
+            `Make these names differ between stacks, or list their types under ${kind}.shared in ANSWERS of ${__filename}.`,
+            () => {
+                expect(new Set(shared)).toEqual(
+                    new Set(Object.values(answer().shared ?? {}).flatMap((types) => types.split(/\s+/))),
+                );
+            },
         );
 
         if (row === "yes") {

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, jest, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { ARGUMENTS } from "../../../../generated/component-arguments";
 import type { StoredResource } from "../../../../sdk/testing/state";
+import { withAdvice } from "../../../support/shared/advice";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { deployToState, EC } from "../../../unit/sdk/testing/fixture";
 import { classOf } from "../../../unit/components/shared/declare";
@@ -57,7 +58,9 @@ test.each(Object.keys(ARGUMENTS))(
                 .filter((each) => SECRET.test(JSON.stringify(each, hideSecrets)))
                 .map(({ path }) => path),
         ).toEqual([]);
-        expect(SECRET.test(JSON.stringify(properties))).toBe(WITH_SECRETS.includes(kind));
+        withAdvice(`WITH_SECRETS in ${__filename} must list ${kind} only if it stores a secret.`, () => {
+            expect(SECRET.test(JSON.stringify(properties))).toBe(WITH_SECRETS.includes(kind));
+        });
     },
     60_000,
 );

@@ -10,6 +10,7 @@ import { toWarnings } from "../../../../provider/shared/access/result";
 import { AccountMfa } from "../../../../sdk";
 import { deploy } from "../../../../sdk/testing";
 import { recordDiagnostics } from "../../../../sdk/testing/diagnostics";
+import { withAdvice } from "../../../support/shared/advice";
 import { simulate, type RunOptions, type State } from "../../../support/shared/ordinary/simulate";
 import { withOutputs } from "../../../support/shared/ordinary/positions";
 import { classOf } from "../../../unit/components/shared/declare";
@@ -199,7 +200,13 @@ describe("an unchanged program", () => {
                         retainOnDelete: args === unwise && !(kind in UNWISE),
                     });
                 await run(program);
-                if (args === unwise) expect(listStored().length === 0).toBe(WITHOUT_WARNINGS.has(kind));
+                if (args === unwise)
+                    withAdvice(
+                        `Add arguments that make ${kind} warn to UNWISE in ${__filename}. List it in WITHOUT_WARNINGS only if it never warns.`,
+                        () => {
+                            expect(listStored().length === 0).toBe(WITHOUT_WARNINGS.has(kind));
+                        },
+                    );
                 expect([...(await run(program, PREVIEW)), ...(await run(program))]).toEqual([]);
             }
         },

@@ -5,6 +5,7 @@ import { z } from "zod";
 import { constructComponent } from "../../../../sdk/plugin/construct";
 import { readGeneratedSchema, type ObjectSpec, type TypeSpec } from "../../../../sdk/plugin/schema";
 import { deploy } from "../../../../sdk/testing";
+import { withAdvice } from "../../../support/shared/advice";
 import { tlsFiles } from "../../../support/vault/cluster/cluster-arguments";
 import { classOf } from "../../../unit/components/shared/declare";
 import { programs, type Bag } from "../../../unit/components/shared/programs";
@@ -82,9 +83,11 @@ it.each(COMPONENTS)(
         const isSecret = await Promise.all(
             Object.values(returned).map((value) => pulumi.isSecret(pulumi.output(value))),
         );
-        expect(Object.keys(returned).filter((_, index) => isSecret[index])).toEqual(
-            SECRET_OUTPUTS[kind] ?? [],
-        );
+        withAdvice(`List the secret outputs of ${kind} in SECRET_OUTPUTS of ${__filename}.`, () => {
+            expect(Object.keys(returned).filter((_, index) => isSecret[index])).toEqual(
+                SECRET_OUTPUTS[kind] ?? [],
+            );
+        });
     },
     120_000,
 );

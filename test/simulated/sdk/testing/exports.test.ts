@@ -169,7 +169,8 @@ let loading: ReturnType<typeof listArguments> | undefined;
 describe.each(CLASSES)("%s", (kind, Class) => {
     async function loadProgram(): Promise<() => Bag> {
         const buildArgs = (await (loading ??= listArguments()))[kind];
-        if (buildArgs === undefined) throw new Error(`Add arguments for ${kind} to listArguments.`);
+        if (buildArgs === undefined)
+            throw new Error(`Add arguments for ${kind} to listArguments in ${__filename}.`);
         return () => {
             const resource = new Class("main", buildArgs());
             // Inputs that the program leaves out are not properties of the instance.

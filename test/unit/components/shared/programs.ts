@@ -1,5 +1,6 @@
 /** Arguments of every component that it accepts, for tests that go through all of them. */
 import { readFileSync } from "node:fs";
+import { COMPONENTS } from "../../../../provider/catalogue";
 import { metadataOf } from "../../../support/aws/sign-in/saml-metadata";
 import { DRILL } from "../../../support/vault/snapshot/backup-arguments";
 import { clusterArgs, type TlsFixture } from "../../../support/vault/cluster/cluster-arguments";
@@ -29,8 +30,15 @@ const backup = {
     vault: { address, caBundle: CA },
 };
 
-/** Programs that have an object wherever a page tells a default for a part of it. */
-export const programs = (tls: TlsFixture): Readonly<Record<string, readonly Bag[]>> => ({
+/** Returns programs that have an object wherever a page tells a default for a part of it. */
+export function programs(tls: TlsFixture): Readonly<Record<string, readonly Bag[]>> {
+    const all = listPrograms(tls);
+    const missing = [...COMPONENTS.keys()].filter((kind) => !(kind in all));
+    if (missing.length > 0) throw new Error(`Add ${missing.join(", ")} to listPrograms in ${__filename}.`);
+    return all;
+}
+
+const listPrograms = (tls: TlsFixture): Readonly<Record<string, readonly Bag[]>> => ({
     AccountMfa: [
         {
             authority: {},

@@ -3,6 +3,7 @@ import { expect, test } from "@jest/globals";
 import * as fc from "fast-check";
 import { GATE_TYPES } from "../../../../../provider/catalogue";
 import { deploy } from "../../../../../sdk/testing";
+import { withAdvice } from "../../../../support/shared/advice";
 import {
     createPlace,
     enterPlace,
@@ -32,7 +33,9 @@ const refactorings = fc.record({
 const LABELS = /^(description|metadata|owner|plan)$/;
 
 test("has a program for every gate", () => {
-    expect(KINDS.toSorted()).toEqual([...GATE_TYPES.keys()].sort());
+    withAdvice("Give each gate its arguments in test/support/shared/components/gate-arguments.ts.", () => {
+        expect(KINDS.toSorted()).toEqual([...GATE_TYPES.keys()].sort());
+    });
 });
 
 test.each(KINDS)(

@@ -59,7 +59,7 @@ export function explainDifferences(
         return [effect, ...shown, ...(more > 0 ? [`  and ${more} more`] : [])].join("\n");
     });
     const advice =
-        "Never change the record. If a new default means this, and nothing is replaced that the release does not replace anyway, list it in INTENDED of released-declarations.test.ts. Otherwise mend the code. See docs/adr/0073-what-an-upgrade-keeps.md.";
+        "Never change the record. If a new default means this, and nothing is replaced that the release does not replace anyway, list it in INTENDED of test/unit/sdk/released-declarations.test.ts. Otherwise mend the code. See docs/adr/0073-what-an-upgrade-keeps.md.";
     return [...sections, advice].join("\n\n");
 }
 

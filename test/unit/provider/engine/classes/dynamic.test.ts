@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "@jest/globals";
 import { toDynamicType, providerSource, RUNTIME } from "../../../../../provider/engine/classes/dynamic";
 import { RESOURCE_TYPES } from "../../../../../provider/catalogue";
+import { withAdvice } from "../../../../support/shared/advice";
 
 /** What users' state holds. A line of this table may never change or go; new types add lines. */
 const FROZEN: Readonly<Record<string, string>> = {
@@ -89,7 +90,12 @@ const ENGINE_TYPES: Readonly<Record<string, string>> = {
 };
 
 test("every type has its line", () => {
-    expect(Object.keys(FROZEN)).toEqual(Object.keys(RESOURCE_TYPES));
+    withAdvice(
+        `Add each new type to FROZEN and ENGINE_TYPES in ${__filename}, in the catalogue's order.`,
+        () => {
+            expect(Object.keys(FROZEN)).toEqual(Object.keys(RESOURCE_TYPES));
+        },
+    );
 });
 
 describe.each(Object.keys(FROZEN))("%s", (token) => {
