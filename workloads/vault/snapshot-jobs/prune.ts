@@ -25,24 +25,37 @@ export interface PruneSelection {
     readonly notice: string | undefined;
 }
 
-/**
- * Selects the snapshots that a cluster no longer needs. The newest `keepLast` stay, by modification time and by the time
- * in the name. Neither time is reliable alone: copying an object resets its modification time, and the uploader can
- * choose any name. The last one that passed a drill stays too, as do the last that had a drill, and one that has not
- * failed any, if possible one that was not written again.
- */
-function selectOld(snapshots: readonly StoredSnapshot[], keepLast: number): readonly StoredSnapshot[] {
-    const newest = [newestFirst, newestNameFirst].flatMap((order) =>
-        [...snapshots].sort(order).slice(0, keepLast),
-    );
-    const unfailed = [...newest, ...snapshots].filter(({ drill }) => drill?.result !== "failed");
-    const retained = new Set([
+type Snapshots = readonly StoredSnapshot[];
+
+/** Selects the snapshots that no rule keeps. */
+function selectOld(snapshots: Snapshots, keepLast: number): Snapshots {
+    const newest = selectNewest(snapshots, keepLast);
+    const kept = new Set([
         ...newest,
-        snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed"),
-        snapshots.find(({ drill }) => drill !== undefined),
-        unfailed.find(({ isRewritten }) => !isRewritten) ?? unfailed[0],
+        findLastPassed(snapshots),
+        findLastDrilled(snapshots),
+        findUnfailed([...newest, ...snapshots]),
     ]);
-    return snapshots.filter((snapshot) => !retained.has(snapshot));
+    return snapshots.filter((snapshot) => !kept.has(snapshot));
+}
+
+/** Goes by both times, because copying an object resets its modification time, and the uploader can choose any name. */
+function selectNewest(snapshots: Snapshots, count: number): Snapshots {
+    return [newestFirst, newestNameFirst].flatMap((order) => snapshots.toSorted(order).slice(0, count));
+}
+
+function findLastPassed(snapshots: Snapshots): StoredSnapshot | undefined {
+    return snapshots.find(isKnownGood) ?? snapshots.find(({ drill }) => drill?.result === "passed");
+}
+
+function findLastDrilled(snapshots: Snapshots): StoredSnapshot | undefined {
+    return snapshots.find(({ drill }) => drill !== undefined);
+}
+
+/** Finds a snapshot that has failed no drill, if possible one that was not written again. */
+function findUnfailed(snapshots: Snapshots): StoredSnapshot | undefined {
+    const unfailed = snapshots.filter(({ drill }) => drill?.result !== "failed");
+    return unfailed.find(({ isRewritten }) => !isRewritten) ?? unfailed[0];
 }
 
 /** Returns the cluster with the saves that `listOwn` has cut off. */
