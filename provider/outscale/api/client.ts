@@ -12,7 +12,6 @@ import { createHttpsTransport } from "./https-transport";
 import { createTlsIdentity, type ClientCertificate, type TlsIdentity } from "./identity";
 import type { Ca } from "./objects";
 import { DEFAULT_RETRY_POLICY, type RetryPolicy } from "./retry";
-import type { Transport } from "./transport";
 
 export type { CallName, Calls } from "./calls";
 export { AnswerLost, EndpointUnreachable, isRefusedByRules, OutscaleError, UnusableAnswer } from "./errors";
@@ -93,18 +92,8 @@ export interface AccessKeyPair {
     readonly secretKey: string;
 }
 
-export interface OutscaleApiOptions {
-    /** Default: node:https. A client with a custom transport shares no state with other clients. */
-    readonly transport?: Transport;
-    readonly now?: () => Date;
-    readonly sleep?: (ms: number) => Promise<void>;
-    /** Returns a number in [0, 1), for jitter. */
-    readonly random?: () => number;
-    /** Default: 3 retries after 1, 2 and 4 s plus jitter, as OUTSCALE recommends. */
-    readonly retry?: Partial<RetryPolicy>;
-    /** Time limit of one attempt, from connecting to the last byte of the response. Default: 30000. */
-    readonly timeoutMs?: number;
-}
+/** A client with a `transport` of its own shares no state with other clients. */
+export type OutscaleApiOptions = Partial<Omit<DeliveryOptions, "retry"> & { retry: Partial<RetryPolicy> }>;
 
 const defaultTransport = createHttpsTransport();
 const SHORT_TIMEOUT_MS = 5_000;

@@ -15,8 +15,10 @@ export interface DeliveryOptions {
     readonly transport: Transport;
     readonly now: () => Date;
     readonly sleep: (ms: number) => Promise<void>;
+    /** Returns a number in [0, 1), for jitter. */
     readonly random: () => number;
     readonly retry: RetryPolicy;
+    /** Time limit of one attempt, from connecting to the last byte of the response. */
     readonly timeoutMs: number;
 }
 
@@ -37,7 +39,7 @@ export async function deliverCall<Name extends CallName>(
     const request = { call, body, certificate };
     let mayHaveExecuted = false;
     for (let attempt = 0; ; attempt += 1) {
-        const outcome: Outcome<Name> = await attemptCall(request, settings, options, mayHaveExecuted);
+        const outcome: Outcome<Name> = await attemptCall(request, settings, options);
         if ("response" in outcome) return outcome.response;
         mayHaveExecuted ||= outcome.mayHaveExecuted;
         const decision = decideNextStep(callKind, outcome, attempt, options.retry, options.random());
@@ -45,7 +47,7 @@ export async function deliverCall<Name extends CallName>(
             await options.sleep(decision.waitMs);
             continue;
         }
-        // If the service responded, its error already mentions any earlier lost response and is thrown as is.
+        // If the service responded, its error is thrown as it is, even after an earlier response was lost.
         const isUnconfirmedWrite = mayHaveExecuted && callKind !== "read" && !outcome.hasResponse;
         if (decision.step === "responseLost" || isUnconfirmedWrite) {
             const { why, error: cause } = outcome;
@@ -68,7 +70,6 @@ async function attemptCall<Name extends CallName>(
     { call, body, certificate }: { call: Name; body: string; certificate: ClientCertificate | undefined },
     settings: OutscaleSettings,
     options: DeliveryOptions,
-    afterLostAnswer: boolean,
 ): Promise<Outcome<Name>> {
     const { endpoint, caPem } = settings;
     const { transport, timeoutMs } = options;
@@ -92,7 +93,7 @@ async function attemptCall<Name extends CallName>(
     }
     const proxy = findProxy(new URL(endpoint))?.name;
     const now = options.now();
-    const parsed = parseResponse(call, response, { settings, certificate, now, afterLostAnswer, proxy });
+    const parsed = parseResponse(call, response, { settings, certificate, now, proxy });
     if ("response" in parsed) return parsed;
     const details = parsed.error instanceof UnusableAnswer ? parsed.error.flaw : parsed.error.details;
     const why = `HTTP ${response.status}${details === undefined ? "" : `: ${details}`}`;

@@ -15,8 +15,6 @@ export interface OutscaleErrorFields {
     /** A sentence that explains the error, if the service's own text does not. */
     readonly meaning?: string | undefined;
     readonly requestId?: string | undefined;
-    /** Whether an earlier attempt of the same call got no response, and so may have been executed. */
-    readonly afterLostAnswer?: boolean;
     readonly remedy: string;
 }
 
@@ -28,7 +26,6 @@ export class OutscaleError extends PortcullisError {
     public readonly apiType: string | undefined;
     public readonly details: string | undefined;
     public readonly requestId: string | undefined;
-    public readonly afterLostAnswer: boolean;
 
     constructor(fields: OutscaleErrorFields) {
         super({ code: "ServiceError", problem: formatProblem(fields), remedy: fields.remedy });
@@ -39,7 +36,6 @@ export class OutscaleError extends PortcullisError {
         this.apiType = fields.apiType;
         this.details = fields.details;
         this.requestId = fields.requestId;
-        this.afterLostAnswer = fields.afterLostAnswer ?? false;
     }
 }
 

@@ -21,8 +21,6 @@ export interface RequestContext {
     readonly settings: Pick<OutscaleSettings, "accessKey" | "accessKeyName" | "secretKey" | "region">;
     readonly certificate: ClientCertificate | undefined;
     readonly now: Date;
-    /** Whether an earlier attempt of the same call got no response. */
-    readonly afterLostAnswer: boolean;
     /** The proxy that the call went through, if any. */
     readonly proxy?: ProxyName | undefined;
 }
@@ -96,7 +94,6 @@ function parseError(call: CallName, response: TransportResponse, request: Reques
         details: hide(details),
         meaning: isUnknownKey ? describeUnknownKey(request) : undefined,
         requestId: hide(requestId),
-        afterLostAnswer: request.afterLostAnswer,
         remedy: chooseRemedy({
             call,
             status,

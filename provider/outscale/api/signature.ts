@@ -1,5 +1,5 @@
 /** Computes the OSC4-HMAC-SHA256 signature of an OUTSCALE API request. AWS's signers only know the prefix AWS4. */
-import { createHash, createHmac } from "node:crypto";
+import { createHmac, hash } from "node:crypto";
 
 export interface SignatureInput {
     /** The full URL. The host is signed as it appears in the `Host` header: with the port, unless that is 443. */
@@ -34,10 +34,10 @@ export function buildSignedHeaders(input: SignatureInput): Readonly<Record<strin
         `x-osc-date:${date}`,
         "",
         SIGNED_HEADERS,
-        sha256(input.body),
+        hash("sha256", input.body),
     ].join("\n");
     const scope = `${day}/${input.region}/api/osc4_request`;
-    const stringToSign = [ALGORITHM, date, scope, sha256(canonicalRequest)].join("\n");
+    const stringToSign = [ALGORITHM, date, scope, hash("sha256", canonicalRequest)].join("\n");
     const secret: Buffer = Buffer.from(`OSC4${input.secretKey}`);
     const signingKey = [day, input.region, "api", "osc4_request"].reduce(hmac, secret);
     const signature = hmac(signingKey, stringToSign).toString("hex");
@@ -52,10 +52,6 @@ export function buildSignedHeaders(input: SignatureInput): Readonly<Record<strin
 /** Formats a date in ISO 8601's basic format, in UTC and whole seconds: `20260131T235959Z`. */
 function formatBasicTimestamp(date: Date): string {
     return `${date.toISOString().slice(0, 19).replaceAll(/[-:]/g, "")}Z`;
-}
-
-function sha256(text: string): string {
-    return createHash("sha256").update(text).digest("hex");
 }
 
 function hmac(key: Buffer, text: string): Buffer {

@@ -192,15 +192,11 @@ describe("the OUTSCALE client and the emulator", () => {
         assert.equal(await made(api), 1);
     });
 
-    it("deletes what a lost delete has already deleted, and says that it may have", async () => {
+    it("deletes what a lost delete has already deleted, and reports the refusal", async () => {
         const api = client();
         const { Ca } = await api.call("CreateCa", { CaPem: authority.certificatePem });
         emulator.faults.loseResponse("DeleteCa");
-        await assert.rejects(api.call("DeleteCa", { CaId: Ca.CaId }), (error) => {
-            assert(error instanceof OutscaleError);
-            assert.equal(error.afterLostAnswer, true);
-            return true;
-        });
+        await assert.rejects(api.call("DeleteCa", { CaId: Ca.CaId }), OutscaleError);
         assert.equal(await made(api), 0);
     });
 

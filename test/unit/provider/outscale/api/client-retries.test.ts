@@ -100,11 +100,9 @@ test("Retry-After is waited for", async () => {
     expect(on.slept).toEqual([7_000]);
 });
 
-test("a refusal after a lost answer says so", async () => {
+test("a refusal after a lost answer is thrown as it is", async () => {
     const on = bench(script(reset, refusal(400, "5000")));
-    expect(await failureOf(change(on))).toMatchObject({ name: "OutscaleError", afterLostAnswer: true });
-    const plain = bench(script(refusal(400, "5000")));
-    expect(await failureOf(change(plain))).toMatchObject({ afterLostAnswer: false });
+    expect(await failureOf(change(on))).toMatchObject({ name: "OutscaleError", apiCode: "5000" });
 });
 
 test("an error that is not the transport's own passes untouched", async () => {
