@@ -5,31 +5,32 @@ import { canonicalJson } from "../../shared/canonical-json";
 import { PortcullisError } from "../../shared/errors";
 import { tryParseJson } from "../../shared/json";
 import { clusterIdSchema, digestSchema, usernameSchema } from "../names";
-import type { HsmOperation } from "../operation/operation";
 import { hsmOperationSchema } from "../operation/operation-schema";
 
 /** The `previous` digest of the first entry. */
 export const GENESIS = "0".repeat(64);
 
-/** One step of an operation. Contains no secrets. */
-export interface LedgerEvent {
+const entrySchema = z.strictObject({
     /**
      * `begun` is written before the operation runs. `done` follows if it took effect, and `undone` if it did not. Only
      * an `undone` operation may begin again.
      */
-    readonly event: "begun" | "done" | "undone";
-    /** ISO 8601, in UTC. */
-    readonly at: string;
+    event: z.enum(["begun", "done", "undone"]),
+    at: z.iso.datetime(),
     /** The digest of the manifest, the file that describes the operation and that approvers sign. */
-    readonly manifest: string;
+    manifest: digestSchema,
     /** The manifest's random value, which no other manifest may use. */
-    readonly nonce: string;
-    readonly cluster: string;
-    readonly requester: string;
-    readonly operation: HsmOperation;
+    nonce: z.string().regex(/^[0-9a-f]{32}$/),
+    cluster: clusterIdSchema,
+    requester: usernameSchema,
+    operation: hsmOperationSchema,
     /** Who signed the HSMs' quorum token. If the HSMs required no such token, who signed the manifest. */
-    readonly approvers: readonly string[];
-}
+    approvers: z.array(usernameSchema).readonly(),
+    previous: digestSchema,
+});
+
+/** One step of an operation. Contains no secrets. */
+export type LedgerEvent = Readonly<Omit<z.output<typeof entrySchema>, "previous">>;
 
 export interface LedgerEntry extends LedgerEvent {
     readonly previous: string;
@@ -42,18 +43,6 @@ export interface Ledger {
     /** The digest of the last entry, or `GENESIS` if the ledger is empty. */
     readonly head: string;
 }
-
-const entrySchema = z.strictObject({
-    event: z.enum(["begun", "done", "undone"]),
-    at: z.iso.datetime(),
-    manifest: digestSchema,
-    nonce: z.string().regex(/^[0-9a-f]{32}$/),
-    cluster: clusterIdSchema,
-    requester: usernameSchema,
-    operation: hsmOperationSchema,
-    approvers: z.array(usernameSchema),
-    previous: digestSchema,
-});
 
 export const EMPTY_LEDGER: Ledger = { entries: [], head: GENESIS };
 

@@ -8,37 +8,25 @@ import { canonicalJson } from "../../shared/canonical-json";
 import { PortcullisError } from "../../shared/errors";
 import { parseJson } from "../../shared/input/json";
 import { clusterIdSchema, digestSchema, usernameSchema } from "../names";
-import type { HsmOperation } from "../operation/operation";
 import { hsmOperationSchema } from "../operation/operation-schema";
-
-/** An operation to approve. It contains no secrets: passwords are supplied when the operation runs. */
-export interface Manifest {
-    readonly version: 1;
-    /** The cluster ID, such as "cluster-likphkxygsn". */
-    readonly cluster: string;
-    /** The administrator who logs in and runs the operation. */
-    readonly requester: string;
-    readonly operation: HsmOperation;
-    /** The digest of the approval policy, which lists the approvers and the required approvals. */
-    readonly policy: string;
-    /** 32 random hexadecimal digits that make the manifest unique. */
-    readonly nonce: string;
-    /** The expiry time: ISO 8601, in UTC. */
-    readonly notAfter: string;
-    /** The digest of the last entry in the ledger (the cluster's log of operations) when the manifest was written. */
-    readonly previous: string;
-}
 
 const manifestSchema = z.strictObject({
     version: z.literal(1),
     cluster: clusterIdSchema,
+    /** The administrator who logs in and runs the operation. */
     requester: usernameSchema,
     operation: hsmOperationSchema,
+    /** The digest of the approval policy, which lists the approvers and the required approvals. */
     policy: digestSchema,
+    /** Random, which makes the manifest unique. */
     nonce: z.string().regex(/^[0-9a-f]{32}$/),
     notAfter: z.iso.datetime({ precision: 0 }),
+    /** The digest of the last entry in the ledger (the cluster's log of operations) when the manifest was written. */
     previous: digestSchema,
 });
+
+/** An operation to approve. It contains no secrets: passwords are supplied when the operation runs. */
+export type Manifest = Readonly<z.output<typeof manifestSchema>>;
 
 export function createManifest(
     fields: Omit<Manifest, "version" | "nonce" | "notAfter"> & { readonly notAfter: Date },

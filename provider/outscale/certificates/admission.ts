@@ -3,6 +3,7 @@ import type { CertificateList, ListedCertificate } from "../../pki/clients/histo
 import { joinNamesTruncated } from "../../shared/text/join-names";
 import { decideAccess } from "../lockout/access-decision";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
+import type { RuleCriteria } from "../rule/rule-criteria";
 
 export interface CertificateRule {
     /** The key identifiers of its authorities; undefined for one that is not known. Empty for an address rule. */
@@ -12,11 +13,8 @@ export interface CertificateRule {
 }
 
 /** A rule as the account or a state has it. */
-export interface NamedRule {
+export interface NamedRule extends RuleCriteria {
     readonly name: string;
-    readonly caIds: readonly string[];
-    readonly cns: readonly string[];
-    readonly ipRanges: readonly string[];
 }
 
 export interface NamedAuthority {

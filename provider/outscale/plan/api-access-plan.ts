@@ -262,9 +262,7 @@ export function asArray(value: unknown): readonly unknown[] {
     return Array.isArray(value) ? (value as readonly unknown[]) : [];
 }
 
-type PlannedRule = Partial<PlannedInputs<DeclaredRule>>;
-
 /** A kept default rule has unknown addresses in a first preview, which the summary does not need. */
 function isKeptDefaultRule(rule: unknown): boolean {
-    return (rule as PlannedRule).isKept === true;
+    return (rule as Partial<PlannedInputs<DeclaredRule>>).isKept === true;
 }

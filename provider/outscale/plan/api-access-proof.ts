@@ -12,7 +12,7 @@ import { NOTHING_CHANGED, UNKNOWN, type Context, type ResourceType } from "../..
 import { toAccessRule, readAccess, withoutRule, type AccountAccess } from "../lockout/account-access";
 import { decideAccess, type AccessRule } from "../lockout/access-decision";
 import { CACHED, type OutscaleApi } from "../api/client";
-import { toApiRule, recordedRuleSchema, type RecordedRule } from "../rule/recorded-rule";
+import { toApiRule, recordedRuleSchema } from "../rule/recorded-rule";
 import {
     listDeclaredAuthorities,
     listKnownAuthorities,
@@ -23,7 +23,7 @@ import { getResourceApi, getApiForRefresh, getProbeCertificate } from "../lockou
 import { PROOF_TOKEN } from "./plan-inputs";
 import { findFormerRules, type FormerRule } from "./former-rules";
 import { probeAccess } from "../lockout/probe";
-import { classifyRules, declaredRuleSchema, type DeclaredRule } from "./declared-rule";
+import { classifyRules, declaredRuleSchema } from "./declared-rule";
 import { toCheckFailures, findPlannedLockout, findProbeFailures } from "../lockout/planned-access";
 import {
     describeLockout,
@@ -40,7 +40,7 @@ import { getRunState } from "../run-state";
 import { OTHER_RULES_TITLE } from "./access-table";
 import { isSameSet } from "../rule/rule-equality";
 import { storedCertificates } from "../stored-certificates";
-import { clientCertificateSchema, protectionOrPlanFields, type ProtectionOrPlanInputs } from "../schemas";
+import { clientCertificateSchema, protectionOrPlanFields } from "../schemas";
 import { readValidityPeriod } from "../../pki/x509/chain";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
@@ -50,23 +50,18 @@ const DIFF_KEYS = ["rules", "probe", "protect", "protectPrevious", "clientCertif
 
 const schema = z.object({
     rules: z.array(declaredRuleSchema),
+    /** The certificate for a test call to the API. Default: the ApiAccessPlan's first certificate, or else no call. */
     probe: clientCertificateSchema.optional(),
+    /** Whether each protected identity must be admitted with the certificate of the last deployment as well. */
     protectPrevious: z.boolean().default(true),
+    /** The retired rules: rules that the program has deleted, and that destroying this proof restores. */
     restores: z.array(z.array(recordedRuleSchema)).optional(),
+    /** Ids of rules that the program does not manage and that may stay. */
     knownRules: z.array(z.string()).optional(),
     ...protectionOrPlanFields,
 });
 
-export interface ProofInputs extends ProtectionOrPlanInputs {
-    readonly rules: DeclaredRule[];
-    /** The certificate for a test call to the API. Default: the ApiAccessPlan's first certificate, or else no call. */
-    readonly probe?: z.output<typeof clientCertificateSchema> | undefined;
-    /** Whether each protected identity must be admitted with the certificate of the last deployment as well. */
-    readonly protectPrevious: boolean;
-    /** The retired rules: rules that the program has deleted, and that destroying this proof restores. */
-    readonly restores?: readonly (readonly RecordedRule[])[] | undefined;
-    /** Ids of rules that the program does not manage and that may stay. */
-    readonly knownRules?: readonly string[] | undefined;
+export interface ProofInputs extends Readonly<z.output<typeof schema>> {
     /** Rules that this proof listed in earlier deployments. Set by `check`, not by the program. */
     readonly leftRules?: readonly FormerRule[];
     /** The name of the AccountMfa whose final proof this is. Set by `check`, not by the program. */

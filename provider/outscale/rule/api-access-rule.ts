@@ -33,13 +33,7 @@ import {
 } from "./rule-criteria";
 import { describeRuleChange } from "./rule-table";
 import { criteriaComparators } from "./rule-equality";
-import {
-    callerFields,
-    protectionOrPlanFields,
-    stringSetSchema,
-    NO_PROTECTION,
-    type ProtectionOrPlanInputs,
-} from "../schemas";
+import { callerFields, protectionOrPlanFields, stringSetSchema, NO_PROTECTION } from "../schemas";
 import { findReusableObject } from "../adoption";
 import type { Takeover } from "../takeover";
 import { assertNotWidened, assertNoUnseenWidening, reviewAdoption } from "./adopted-rule-widening";
@@ -49,28 +43,21 @@ import { nameArgument } from "../../shared/text/naming";
 const schema = z.object({
     caIds: stringSetSchema(z.string().min(1)),
     ...callerFields,
+    /** Common names by client name. If set, `check` derives `cns` from it. */
     holders: z.record(z.string(), z.string()).optional(),
     description: z.string().default(""),
+    /** Whether to adopt an existing rule with the same criteria, whatever its description. */
     adopt: z.boolean().default(false),
+    /** The id of a rule to adopt, and to update to these inputs. */
     adoptId: z.string().optional(),
+    /** Whether adopting may make the rule admit more callers than it does now. */
     widen: z.boolean().default(false),
+    /** Whether narrowing replaces the rule, so that the old one is deleted at the end of the deployment. */
     replaceToNarrow: z.boolean().default(false),
     ...protectionOrPlanFields,
 });
 
-export interface ApiAccessRuleInputs extends RuleCriteria, ProtectionOrPlanInputs {
-    readonly description: string;
-    /** Common names by client name. If set, `check` derives `cns` from it. */
-    readonly holders?: Readonly<Record<string, string>> | undefined;
-    /** Whether to adopt an existing rule with the same criteria, whatever its description. */
-    readonly adopt: boolean;
-    /** The id of a rule to adopt, and to update to these inputs. */
-    readonly adoptId?: string | undefined;
-    /** Whether adopting may make the rule admit more callers than it does now. */
-    readonly widen: boolean;
-    /** Whether narrowing replaces the rule, so that the old one is deleted at the end of the deployment. */
-    readonly replaceToNarrow: boolean;
-}
+export type ApiAccessRuleInputs = Readonly<Omit<z.output<typeof schema>, keyof RuleCriteria>> & RuleCriteria;
 
 export interface ApiAccessRuleState extends ApiAccessRuleInputs {
     readonly ruleId: string;
