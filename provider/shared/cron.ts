@@ -2,9 +2,8 @@
  * Parses the schedules of Kubernetes CronJobs, and computes the intervals between their runs. `cron-parser` accepts
  * what Kubernetes refuses: the weekday 7, `L`, `#` and six fields.
  */
+import { MINUTE_MS, DAY_MS } from "./duration";
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 /** The calendar repeats every 28 years. */
 const CALENDAR_CYCLE_DAYS = 28 * 365.25;
 

@@ -2,8 +2,8 @@
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { toShortLine } from "../../../provider/shared/text/one-line";
 import type { CallerReport, RecentCallsReport } from "../explain/report";
+import { HOUR_MS } from "../../../provider/shared/duration";
 
-const HOUR_MS = 3_600_000;
 const MAX_USER_AGENTS = 5;
 const LABELS = ["warning", "unchanged", "ok"] as const;
 

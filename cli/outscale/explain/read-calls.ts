@@ -4,6 +4,7 @@ import type { ApiLog } from "../../../provider/outscale/api/objects";
 import { parseApiDate } from "../../../provider/outscale/dates";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { USER_AGENT } from "../../../provider/shared/https/user-agent";
+import { DAY_MS } from "../../../provider/shared/duration";
 
 /** Marks the calls of a command that reads the log, so that later readings can leave them out. */
 export const LOG_READER_USER_AGENT = `${USER_AGENT} (recent-calls)`;
@@ -38,7 +39,6 @@ export interface CallLog {
     readonly cut?: { readonly reason: string; readonly completeSince: Date };
 }
 
-const DAY_MS = 86_400_000;
 /** The largest page that the API allows. */
 const PAGE_SIZE = 1_000;
 /** The time limit is one second for each allowed page, but at least this long. */

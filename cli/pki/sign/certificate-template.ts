@@ -43,8 +43,8 @@ import {
     readListAddresses,
 } from "../../../provider/pki/offline/list-address";
 import { getPathLength, type Tier } from "../../../provider/pki/offline/tiers";
+import { DAY_MS } from "../../../provider/shared/duration";
 
-const DAY_MS = 86_400_000;
 export const DEFAULT_VALIDITY_MS: Readonly<Record<Tier, number>> = {
     root: 3650 * DAY_MS,
     intermediate: 1825 * DAY_MS,

@@ -21,8 +21,7 @@ import { invalidInput } from "../../../provider/shared/errors";
 import { assertValidNow } from "./clock";
 import { addSignature, selectSignatureScheme, type Signer } from "./create-certificate";
 import { formatSubject } from "./subject";
-
-const DAY_MS = 86_400_000;
+import { DAY_MS } from "../../../provider/shared/duration";
 
 export interface ListOptions {
     readonly authority: ParsedCertificate;

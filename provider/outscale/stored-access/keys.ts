@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { parseResources, type AccessPart, type StoredResource } from "../../engine/state/stored-resources";
 import type { Expiry } from "../../shared/access/gate";
-import { tryParseDuration } from "../../shared/duration";
+import { DAY_MS, tryParseDuration } from "../../shared/duration";
 import {
     describeConfirmation,
     describeDeadline,
@@ -41,7 +41,6 @@ const auditSchema = z.object({
     ownEnd: z.string().optional(),
 });
 
-const DAY_MS = 86_400_000;
 const OWN_KEY_RENEWAL =
     "Set a later date in OUTSCALE, or give the stack a new key. Then run `pulumi up --refresh --run-program`.";
 const OWN_KEY_RECOVERY = `give the stack a new key of the root user, which Pulumi cannot create: see "An OUTSCALE access key" in ${locatePage("docs/emergency/expired.md")}.`;

@@ -16,6 +16,7 @@ import { TIERS, type Tier } from "./tiers";
 import { describeFault, findDateFault } from "../chains/validate";
 import { quoteNames } from "./general-names";
 import { spellArgument } from "../../shared/text/naming";
+import { DAY_MS } from "../../shared/duration";
 
 /** A certificate to check, and its requirements. */
 export interface ExpectedCertificate {
@@ -57,7 +58,6 @@ export interface SignedCheckResult {
     readonly answered: Readonly<Partial<Record<Tier, number>>>;
 }
 
-const DAY_MS = 86_400_000;
 /** How long before expiry to warn. Higher tiers get more notice, because a root key ceremony takes time to arrange. */
 const EXPIRY_WARNING_MS: Readonly<Record<Tier, number>> = {
     root: 180 * DAY_MS,

@@ -1,5 +1,5 @@
 /** Validates the settings with which Raft autopilot removes dead nodes from a Vault cluster. */
-import { DURATION_FORMAT, tryParseDuration } from "../../shared/duration";
+import { DURATION_FORMAT, HOUR_MS, MINUTE_MS, tryParseDuration } from "../../shared/duration";
 import type { CheckFailure } from "../../engine/resource";
 
 /** The allowed numbers of nodes. An even number tolerates no more failures than the odd number below it. */
@@ -25,10 +25,8 @@ export const LOWEST_MIN_QUORUM = 3;
 
 export const DEFAULT_THRESHOLD = "5m";
 
-const MINUTE_MS = 60_000;
 const MIN_THRESHOLD_MS = 2 * MINUTE_MS;
 const MAX_THRESHOLD_MS = 15 * MINUTE_MS;
-const HOUR_MS = 60 * MINUTE_MS;
 /** Below this, autopilot removes live nodes, which must then be wiped before they can rejoin. */
 const UNSAFE_THRESHOLD_MS = MINUTE_MS;
 
