@@ -5,14 +5,12 @@ import { expandHome } from "./files/location";
 import { readFileBytes, readFileText } from "./input/file-text";
 import { LIMITS } from "./input/limits";
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** A profile's settings by lower-case name. Nested settings, such as those below `s3 =`, are omitted. */
 export type ProfileSettings = Readonly<Partial<Record<string, string>>>;
 export type Profiles = ReadonlyMap<string, ProfileSettings>;
 
 /** Reads all profiles. An unreadable file counts as empty: the AWS tool that needs the file reports the error. */
-export function readProfiles(environment: Environment = process.env): Profiles {
+export function readProfiles(environment: NodeJS.ProcessEnv = process.env): Profiles {
     const [config = "", credentials = ""] = locateAwsFiles(environment).map((path) => {
         try {
             return readFileText(path, { ...LIMITS.settings, isLenient: true });
@@ -24,7 +22,7 @@ export function readProfiles(environment: Environment = process.env): Profiles {
 }
 
 /** Finds a profile file in UTF-16, as Windows PowerShell writes it. AWS's SDK sees no profile in such a file. */
-export function findUtf16File(environment: Environment = process.env): string | undefined {
+export function findUtf16File(environment: NodeJS.ProcessEnv = process.env): string | undefined {
     return locateAwsFiles(environment).find((path) => {
         try {
             return readFileBytes(path, LIMITS.settings).includes(0);
@@ -34,7 +32,7 @@ export function findUtf16File(environment: Environment = process.env): string | 
     });
 }
 
-function locateAwsFiles(environment: Environment): readonly string[] {
+function locateAwsFiles(environment: NodeJS.ProcessEnv): readonly string[] {
     const locate = (variable: string, defaultFileName: string): string => {
         const override = environment[variable] ?? "";
         return override === "" ? join(homedir(), ".aws", defaultFileName) : expandHome(override);
@@ -72,7 +70,7 @@ function parseSections(text: string): readonly (readonly [header: string, Profil
     return sections;
 }
 
-export function getSelectedProfile({ AWS_PROFILE = "" }: Environment = process.env): string {
+export function getSelectedProfile({ AWS_PROFILE = "" }: NodeJS.ProcessEnv = process.env): string {
     return AWS_PROFILE === "" ? "default" : AWS_PROFILE;
 }
 

@@ -1,4 +1,4 @@
-/** Serialises JSON so that equal values produce identical text. CommonJS cannot load the library `canonicalize`. */
+/** Serialises JSON so that equal values produce identical text. */
 import { createHash } from "node:crypto";
 
 /**

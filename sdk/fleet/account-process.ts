@@ -12,7 +12,7 @@ export interface WorkerRequest {
     readonly operation: FleetOperation;
     readonly account: ResolvedAccount;
     /** The settings that all accounts share. */
-    readonly place: WorkerSettings;
+    readonly settings: WorkerSettings;
     /** The timeout in milliseconds. */
     readonly limit: number;
 }
@@ -31,7 +31,7 @@ export function runAccountInChildProcess(
     operation: FleetOperation,
     account: ResolvedAccount,
     settings: WorkerSettings,
-    { limit: timeoutMs, interrupt, onProgress }: RunAccountOptions,
+    { limit, interrupt, onProgress }: RunAccountOptions,
 ): Promise<AccountAttempt> {
     return new Promise((resolve) => {
         const child = fork(join(__dirname, "account-worker"), [], {
@@ -59,8 +59,7 @@ export function runAccountInChildProcess(
             finish(processFailure(`ended with ${signal ?? code ?? "nothing"} before the operation finished`));
         });
         interrupt?.addEventListener("abort", forwardInterrupt);
-        const request: WorkerRequest = { operation, account, place: settings, limit: timeoutMs };
-        child.send(request);
+        child.send({ operation, account, settings, limit } satisfies WorkerRequest);
         if (interrupt?.aborted === true) forwardInterrupt();
     });
 }

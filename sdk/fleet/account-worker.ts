@@ -11,17 +11,12 @@ import { findPulumiCommand } from "./pulumi-command";
 
 const interrupt = new AbortController();
 
-async function handleRequest({
-    operation,
-    account,
-    place: settings,
-    limit: timeoutMs,
-}: WorkerRequest): Promise<void> {
+async function handleRequest({ operation, account, settings, limit }: WorkerRequest): Promise<void> {
     const { programPath, pulumiRoot: root, ...sharedSettings } = settings;
     const program = await loadProgram(programPath);
     const pulumi = await findPulumiCommand(root);
     const onProgress = (done: number): void => void process.send?.({ done } satisfies WorkerMessage);
-    const options = { limit: timeoutMs, interrupt: interrupt.signal, onProgress };
+    const options = { limit, interrupt: interrupt.signal, onProgress };
     const result = await runAccount(operation, account, { ...sharedSettings, program, pulumi }, options);
     process.send?.({ ended: result } satisfies WorkerMessage, () => process.exit(0));
 }

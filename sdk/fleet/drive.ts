@@ -12,6 +12,7 @@ import { runRollout, type JobReport } from "./schedule";
 import { selectAccounts } from "./select";
 import { resolveAccounts, type ResolvedAccount } from "./values";
 import { findPulumiCommand } from "./pulumi-command";
+import { HOUR_MS } from "../../provider/shared/duration";
 
 /**
  * A progress event; never contains secrets. `tried` is the attempt's number, `done` counts the finished resources, and
@@ -76,8 +77,6 @@ export interface DriveOptions extends Partial<RolloutRules> {
     readonly rest?: (tried: number, signal: AbortSignal) => Promise<void>;
 }
 
-const HOUR_MS = 3_600_000;
-
 /**
  * Runs the operation on the fleet's accounts and returns a report for each. The fleet's rules `canary` (accounts to run
  * first) and `stopAfter` (failure limit) apply only to `up` and `destroy`, unless they are set in `options`.
@@ -94,17 +93,20 @@ export async function driveFleet(
     const startTimes = new Map<string, number>();
     const emit = options.onEvent ?? (() => undefined);
     const { limit: timeoutMs = HOUR_MS, interrupt } = options;
-    const buildReport = (jobReport: JobReport<ResolvedAccount, AccountResult>): AccountReport => ({
-        account: jobReport.job.name,
-        stack: jobReport.job.stack,
-        outcome: jobReport.outcome,
-        tries: jobReport.tries,
-        changes: jobReport.result?.changes ?? {},
-        reasons: jobReport.outcome === "failed" ? (jobReport.result?.reasons ?? []) : [],
-        ...(jobReport.result?.accessTables && { accessTables: jobReport.result.accessTables }),
-        ...(jobReport.result?.accountLines && { accountLines: jobReport.result.accountLines }),
-        ...(jobReport.result?.warnings && { warnings: jobReport.result.warnings }),
-        milliseconds: Date.now() - (startTimes.get(jobReport.job.name) ?? Date.now()),
+    const buildReport = ({
+        job,
+        outcome,
+        tries,
+        result,
+    }: JobReport<ResolvedAccount, AccountResult>): AccountReport => ({
+        account: job.name,
+        stack: job.stack,
+        outcome,
+        tries,
+        changes: {},
+        ...result,
+        reasons: outcome === "failed" ? (result?.reasons ?? []) : [],
+        milliseconds: Date.now() - (startTimes.get(job.name) ?? Date.now()),
     });
     const reports = new Map<string, AccountReport>();
     const { accounts: results, halt } = await runRollout<ResolvedAccount, AccountResult>(accounts, {

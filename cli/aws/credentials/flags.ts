@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { tryParseDuration } from "../../../provider/shared/duration";
 import type { SessionRequest } from "../session/request";
 import { SignInFailed } from "../sign-in/failure";
+import type { CacheMode } from "../session/store";
 
 /** The options that take a value, each with the placeholder that `--help` shows. command.ts has the descriptions. */
 export const FLAGS = {
@@ -97,7 +98,7 @@ export function buildRequest(
         throw usageError("--duration must be 20m to 12h: tools renew sessions once 15 minutes remain.");
     }
     // Called only to validate `--cache`, which is not part of the request.
-    parseChoice("cache", flags.cache, ["keyring", "file"]);
+    readCacheMode({ flags });
     const provider = {
         kind,
         url: new URL(flags.url).href,
@@ -115,6 +116,10 @@ export function buildRequest(
         sessionName,
         endpoint: endpoint === "" ? undefined : endpoint,
     };
+}
+
+export function readCacheMode({ flags }: Pick<ParsedArgs, "flags">): CacheMode {
+    return parseChoice("cache", flags.cache, ["keyring", "file"]);
 }
 
 function isFlag(name: string): name is Flag {

@@ -4,7 +4,7 @@ import { isFresh, formatSignedInNotice, formatCredentials, type Credentials } fr
 import { toSessionKey } from "../session/request";
 import { SessionStore } from "../session/store";
 import { readEndpointOverride } from "../session/endpoint-override";
-import { parseChoice, parseFlags, buildRequest, type ParsedArgs } from "./flags";
+import { buildRequest, parseFlags, readCacheMode, type ParsedArgs } from "./flags";
 import { formatFailure, isTerminal, printSync } from "./output";
 
 /** Runs the command, and exits the process. */
@@ -41,10 +41,9 @@ async function produceOutput(args: ParsedArgs): Promise<string> {
 
 async function getCredentials(args: ParsedArgs): Promise<Credentials> {
     const request = buildRequest(args, readEndpointOverride());
-    const cacheMode = parseChoice("cache", args.flags.cache, ["keyring", "file"]);
-    const store = new SessionStore(findSessionFolder(), cacheMode);
+    const store = new SessionStore(findSessionFolder(), readCacheMode(args));
     const cached = await createSessionCache(store, toSessionKey(request)).read();
     if (cached !== undefined && isFresh(cached, new Date())) return cached;
     const { renewSession } = await import("./renew-session.js");
-    return renewSession(args, request, cacheMode);
+    return renewSession(args, request, store.mode);
 }

@@ -3,7 +3,7 @@ import { createSessionFolder } from "../session/cache";
 import { SessionStore } from "../session/store";
 import { SignInFailed } from "../sign-in/failure";
 import { isRoleArn, isSamlProviderArn } from "../../../provider/shared/iam/arn";
-import { parseChoice, buildRequest, type ParsedArgs } from "./flags";
+import { buildRequest, readCacheMode, type ParsedArgs } from "./flags";
 import { signInForRoles } from "./sign-in";
 import { watchCallerExit, withSignInTimeout } from "./renew-session";
 
@@ -23,8 +23,7 @@ export async function describeRoles(args: ParsedArgs): Promise<string> {
 export async function fetchRoles(args: ParsedArgs): Promise<Record<"roles" | "allRoles", readonly Role[]>> {
     const { flags } = args;
     const request = buildRequest(args, undefined);
-    const folder = createSessionFolder();
-    const store = new SessionStore(folder, parseChoice("cache", flags.cache, ["keyring", "file"]));
+    const store = new SessionStore(createSessionFolder(), readCacheMode(args));
     if (store.mode === "keyring") await store.requireKeyring("--cache keyring");
     const listedRoles = await withSignInTimeout(watchCallerExit(), (signal) =>
         signInForRoles({ args, request, store, signal }),

@@ -1,5 +1,4 @@
 /** Decides how CliProfile changes its section. It owns the settings that it writes; all others are the user's. */
-import { hashProfile } from "../../shared/files/drift";
 import { fileNotWrittenError } from "../../shared/files/errors";
 import type { ProfileEditor, ProfileRecord } from "../../shared/files/profile";
 import { formatSection, readSection, withoutSection, withSection, type LocatedSection } from "./section";
@@ -11,6 +10,7 @@ import {
     swallowsHeader,
     type Settings,
 } from "./settings";
+import { digestValue } from "../../shared/canonical-json";
 
 /** What the last deployment wrote. */
 export interface WrittenProfile extends ProfileRecord {
@@ -53,7 +53,7 @@ export function pickOwned(file: LocatedSection, owned: Settings): Settings {
 }
 
 export function hashSettings(file: LocatedSection, settings: Settings): string {
-    return hashProfile(formatSection(file, settings));
+    return digestValue(formatSection(file, settings));
 }
 
 /** @param written absent for a new resource */
@@ -106,7 +106,7 @@ function identifyExisting(
     settings: Settings,
     written?: WrittenProfile,
 ): string | undefined {
-    const whole = hashProfile(readSection(file) ?? "");
+    const whole = digestValue(readSection(file) ?? "");
     const digest = hashSettings(file, pickOwned(file, settings));
     if (written === undefined) {
         if (listCredentialKeys(file).length > 0) return whole;

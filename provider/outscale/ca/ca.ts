@@ -193,11 +193,10 @@ async function parseImportId(text: string): Promise<CreateResult<CaState>> {
     const [id = "", ...rest] = text.split("=");
     const path = rest.join("=");
     if (path === "") {
-        throw new PortcullisError({
-            code: "InvalidInput",
-            problem: "OUTSCALE never returns the certificate of a CA, but an import needs it.",
-            remedy: `Add the certificate's file to the id: ${id}=ca.pem.`,
-        });
+        throw importError(
+            "OUTSCALE never returns the certificate of a CA, but an import needs it.",
+            `Add the certificate's file to the id: ${id}=ca.pem.`,
+        );
     }
     const content = await readFileTextAsync(expandHome(path), LIMITS.pem).catch((error: unknown) => {
         throw importError(`The file ${path} cannot be read (${errorCode(error)}).`, adviseOnFile(error));

@@ -1,5 +1,5 @@
 /** Decides what creating, updating and deleting an SdkProfile does to the text of its file. */
-import { hashProfile, type ProfileValue } from "../../shared/files/drift";
+import type { ProfileValue } from "../../shared/files/drift";
 import { fileNotWrittenError } from "../../shared/files/errors";
 import type { ProfileEditor, ProfileRecord } from "../../shared/files/profile";
 import { tryParseJson } from "../../shared/json";
@@ -22,6 +22,7 @@ import {
     replaceKeys,
     type Keys,
 } from "./owned-keys";
+import { digestValue } from "../../shared/canonical-json";
 
 export interface SdkProfileRecord extends ProfileRecord {
     /** Set if the adoption left the other keys of `found` in the file. Releases up to 0.3.0 took them out. */
@@ -44,7 +45,7 @@ export function openNewProfile(file: ProfileText, value: ProfileValue, adopt: bo
     if (isRemainder && !adopt) return editor;
     return {
         ...editor,
-        existing: { raw: existing.raw, digest: hashProfile(adopt ? overlap : existing.value) },
+        existing: { raw: existing.raw, digest: digestValue(adopt ? overlap : existing.value) },
     };
 }
 
@@ -74,9 +75,9 @@ export function openWrittenProfile(
     const owned = pickKeys(current, last);
     // A missing key loses nothing: octl drops those that it does not know.
     const losesNothing = isProfileValue(existing.value) && findUnknownValues(owned, ...known).size === 0;
-    const isSafe = losesNothing || hashProfile(nestKeys(owned)) === record.digest;
+    const isSafe = losesNothing || digestValue(nestKeys(owned)) === record.digest;
     // Releases up to 0.3.0 recorded the digest of the whole profile.
-    const digest = isSafe ? record.digest : hashProfile(existing.value);
+    const digest = isSafe ? record.digest : digestValue(existing.value);
     return { ...editor, existing: { raw: existing.raw, digest } };
 }
 
@@ -92,7 +93,7 @@ function createEditor(
     const displaced = record.keepsOtherKeys ? pickKeys(found, last) : undefined;
     return {
         existing: undefined,
-        digest: hashProfile(value),
+        digest: digestValue(value),
         withProfile() {
             const next = new Map([...(displaced ?? []), ...flattenProfile(value)]);
             return withProfile(file, nestKeys(replaceKeys(current, last, next)));
@@ -101,7 +102,7 @@ function createEditor(
             // With a second mark, OUTSCALE's Go SDK refuses the file, and older releases pick an account at random.
             const originals = displaced ?? omitKeys(found, new Set(hasMark(file) ? ["default"] : []));
             const restored = nestKeys(new Map([...originals, ...others]));
-            const isOriginal = hashProfile(restored) === hashProfile(nestKeys(found));
+            const isOriginal = digestValue(restored) === digestValue(nestKeys(found));
             return isOriginal ? withRawProfile(file, raw) : withProfile(file, restored);
         },
         withoutProfile: () =>

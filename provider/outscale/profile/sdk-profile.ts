@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { findChangedProperties } from "../../engine/changes";
 import { PortcullisError } from "../../shared/errors";
-import { hashProfile, findDriftedKeys, type ProfileValue } from "../../shared/files/drift";
+import { findDriftedKeys, type ProfileValue } from "../../shared/files/drift";
 import { expandHome, locateFile, readProfileFile, type FileLocation } from "../../shared/files/location";
 import { putProfile, removeProfile, rewriteProfile, type ProfileFile } from "../../shared/files/profile";
 import { fileNotWrittenError } from "../../shared/files/errors";
@@ -29,15 +29,15 @@ import { EMPTY_PROFILE_FILE, locateProfile, getExistingProfile } from "./json-ed
 import { readStackSettings, loadAccountLocation } from "../settings";
 import { toWarnings } from "../../shared/access/result";
 import { nameArgument } from "../../shared/text/naming";
+import { digestValue } from "../../shared/canonical-json";
+import type { ClientCertificate } from "../api/identity";
 
 export interface SdkProfileInputs extends ProfileContent {
     readonly profile: string;
     /** An absolute path, or `~/…` for the home directory of the user who runs the deployment. */
     readonly path: string;
     /** Written to a separate file next to the profile file. */
-    readonly clientCertificate?:
-        | { readonly certificatePem: string; readonly privateKeyPem: string }
-        | undefined;
+    readonly clientCertificate?: ClientCertificate | undefined;
     /** An existing file with the certificate and its key: an absolute path, or `~/…`. */
     readonly clientCertificateFile?: string | undefined;
     /** Whether to adopt an existing profile of this name: overwrite its keys, and restore them on destroy. */
@@ -49,8 +49,6 @@ export interface SdkProfileState extends SdkProfileInputs, SdkProfileRecord {
     readonly digest: string;
     /** The profile's keys whose values in the file differ from what this resource wrote. */
     readonly driftedKeys: readonly string[];
-    /** The original text of an adopted profile, which destroy restores. */
-    readonly found?: string | undefined;
 }
 
 const UPDATABLE_PROPERTIES = [
@@ -137,7 +135,7 @@ export const sdkProfile: ResourceType<SdkProfileInputs, SdkProfileState, undefin
             ? listCertificateKeys(state.client)
             : [];
         const drifted = [...new Set([...changedKeys, ...certificateDrift])].sort();
-        return { id, state: { ...state, digest: hashProfile(owned), driftedKeys: drifted } };
+        return { id, state: { ...state, digest: digestValue(owned), driftedKeys: drifted } };
     },
 
     async update(_id, state, inputs, context) {
@@ -200,7 +198,7 @@ async function importProfile(id: string): Promise<CreateResult<SdkProfileState>>
             "Correct the name after # in the id, or complete the profile.",
         );
     }
-    const digest = hashProfile(value);
+    const digest = digestValue(value);
     return { id, state: { ...content, path, profile, adopt: false, digest, driftedKeys: [] } };
 }
 

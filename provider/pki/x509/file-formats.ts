@@ -2,7 +2,7 @@
  * Reads every certificate and bundle that a user gives: PEM however it was saved, DER, PKCS#7, or base64 of those.
  * Node's `X509Certificate` reads no PKCS#7, and only the first certificate of a bundle, so it notices no damaged one.
  */
-import { invalidInput, PortcullisError } from "../../shared/errors";
+import { invalidInput, PortcullisError, tryOrUndefined } from "../../shared/errors";
 import { decodeLeniently, isDer } from "../../shared/input/encoding";
 import { decodeOid, isMalformedDerError, parseChildren, requireElement, TAG } from "./der";
 import { parseCertificate, tryParseCertificate } from "./parsed-certificate";
@@ -105,12 +105,8 @@ export function withoutTrustedBlocks(content: string): string {
 
 /** Returns no certificates for an unreadable file, or what is no text, such as the output of a mock. */
 export function tryReadBundle(content: unknown): readonly string[] {
-    try {
-        return typeof content === "string" ? readBundle(withoutTrustedBlocks(content)) : [];
-    } catch (error) {
-        if (error instanceof PortcullisError) return [];
-        throw error;
-    }
+    if (typeof content !== "string") return [];
+    return tryOrUndefined(() => readBundle(withoutTrustedBlocks(content))) ?? [];
 }
 
 /** Returns the distinct certificates of a file that holds one chain. */

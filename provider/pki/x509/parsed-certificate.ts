@@ -10,7 +10,7 @@ import {
     TAG,
     decodeTime,
 } from "./der";
-import { invalidInput, PortcullisError } from "../../shared/errors";
+import { invalidInput, tryOrUndefined } from "../../shared/errors";
 import { decodeCertificatePem, CERTIFICATE_CACHE_SIZE } from "./pem";
 
 /** Object identifiers of extensions (RFC 5280, 4.2), by their usual names. */
@@ -91,12 +91,7 @@ export function parseCertificate(pem: string, property?: string): ParsedCertific
 
 /** Returns undefined if the text is not exactly one well-formed certificate. */
 export function tryParseCertificate(pem: string): ParsedCertificate | undefined {
-    try {
-        return parseCertificate(pem);
-    } catch (error) {
-        if (error instanceof PortcullisError) return undefined;
-        throw error;
-    }
+    return tryOrUndefined(() => parseCertificate(pem));
 }
 
 const parseCached = memoize((pem): ParsedCertificate => {

@@ -5,17 +5,9 @@
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import type { FileLocation } from "./location";
-import type { Companion, CompanionFile } from "./store";
+import type { CompanionFile } from "./store";
 
-/** Returns the backup of an adopted profile. It is a file, because a run may end before saving its state. */
-export function createBackupCompanion(
-    location: FileLocation,
-    profile: string,
-    profileText: string,
-): Companion {
-    return { ...locateBackup(location, profile), content: profileText };
-}
-
+/** Locates the backup of an adopted profile. It is a file, because a run may end before saving its state. */
 export function locateBackup(location: FileLocation, profile: string): CompanionFile {
     // The extension stands for "the profile as it was found".
     return locateCompanion(location, profile, "found");

@@ -1,5 +1,5 @@
 /** Detects whether a profile in an AWS or OUTSCALE config file has changed since it was written. */
-import { canonicalJson, digestValue } from "../canonical-json";
+import { canonicalJson } from "../canonical-json";
 
 /** A profile's settings, by key. */
 export type ProfileValue = Readonly<Record<string, unknown>>;
@@ -16,9 +16,4 @@ export function findDriftedKeys(written: ProfileValue, current: unknown): string
             return !isInBoth || canonicalJson(expected.get(key)) !== canonicalJson(actual.get(key));
         })
         .sort();
-}
-
-/** Hashes a profile, so that changes can be detected without storing its content. */
-export function hashProfile(value: unknown): string {
-    return digestValue(value);
 }

@@ -2,7 +2,7 @@
  * Adds, updates and removes one profile in an AWS or OUTSCALE config file, without overwriting the user's changes. A
  * companion is a separate file that belongs to the profile. To adopt a profile is to take over an existing one.
  */
-import { createBackupCompanion, locateBackup } from "./companions";
+import { locateBackup } from "./companions";
 import type { Clock } from "./lock";
 import { locateFile, type FileLocation } from "./location";
 import { profileChangedError, profileExistsError } from "./errors";
@@ -52,9 +52,10 @@ export function putProfile(file: ProfileFile, adopt: boolean, clock: Clock): Pro
         const isUpToDate = existing?.digest === digest;
         if (existing !== undefined && !isUpToDate && !adopt) throw profileExistsError(location, profile);
         // If an interrupted run already adopted and overwrote the profile, only the backup has the original text.
-        const backup = isUpToDate ? await readCompanion(locateBackup(location, profile)) : undefined;
+        const backupFile = locateBackup(location, profile);
+        const backup = isUpToDate ? await readCompanion(backupFile) : undefined;
         const original = backup ?? (adopt ? existing?.raw : undefined);
-        const backups = original === undefined ? [] : [createBackupCompanion(location, profile, original)];
+        const backups = original === undefined ? [] : [{ ...backupFile, content: original }];
         return {
             text: isUpToDate && text !== undefined ? text : withProfile(),
             write: [...companions(location), ...backups],

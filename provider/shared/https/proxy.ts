@@ -4,8 +4,6 @@ import { isIPv6 } from "node:net";
 import { PortcullisError } from "../errors";
 import { bypassesProxy } from "./no-proxy";
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** The details of a proxy that are safe to show in messages. */
 export interface ProxyName {
     /** For example `http://proxy.example.com:3128`, without user and password. */
@@ -24,7 +22,7 @@ export interface Proxy {
  * Returns the proxy for an address, or undefined if the address is reached directly.
  * @throws PortcullisError `InvalidConfiguration` for an invalid proxy variable, without quoting its value
  */
-export function findProxy(address: URL, environment: Environment = process.env): Proxy | undefined {
+export function findProxy(address: URL, environment: NodeJS.ProcessEnv = process.env): Proxy | undefined {
     const scheme = address.protocol === "http:" ? "http" : "https";
     const setting = readVariable(environment, `${scheme}_proxy`) ?? readVariable(environment, "all_proxy");
     if (setting === undefined) return undefined;
@@ -39,7 +37,7 @@ export function formatAuthority({ host, port }: Pick<ClientRequestArgs, "host" |
 }
 
 /** Returns the spelling of NO_PROXY that is in effect: `no_proxy` overrides `NO_PROXY`. */
-export function noProxyVariable(environment: Environment = process.env): string {
+export function noProxyVariable(environment: NodeJS.ProcessEnv = process.env): string {
     return readVariable(environment, "no_proxy")?.variable ?? "NO_PROXY";
 }
 
@@ -49,7 +47,7 @@ interface Setting {
 }
 
 /** Reads the lower-case variable, or else the upper-case one. An empty value counts as unset. */
-function readVariable(environment: Environment, name: string): Setting | undefined {
+function readVariable(environment: NodeJS.ProcessEnv, name: string): Setting | undefined {
     return [name, name.toUpperCase()]
         .map((variable) => ({ variable, value: environment[variable]?.trim() ?? "" }))
         .find(({ value }) => value !== "");

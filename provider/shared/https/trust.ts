@@ -7,8 +7,6 @@ import { splitBundle } from "../../pki/x509/file-formats";
 import { PortcullisError } from "../errors";
 import { LIMITS } from "../input/limits";
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 /** The variables that name a CA bundle for Node, OpenSSL, curl, Python's requests and the AWS CLI. */
 const BUNDLE_VARIABLES = [
     "NODE_EXTRA_CA_CERTS",
@@ -57,7 +55,7 @@ export function readCaBundle(path: string): CaBundle {
 
 const readBundleCached = memoize(readCaBundle);
 
-function listBundles(environment: Environment): readonly (readonly [name: string, CaBundle])[] {
+function listBundles(environment: NodeJS.ProcessEnv): readonly (readonly [name: string, CaBundle])[] {
     return BUNDLE_VARIABLES.flatMap((variable) => {
         const path = environment[variable] ?? "";
         return path === "" ? [] : [[`${variable} (${path})`, readBundleCached(path)] as const];
@@ -68,7 +66,7 @@ function listBundles(environment: Environment): readonly (readonly [name: string
  * Returns the certificates of the environment's CA bundles, PEM. An unusable file is skipped: such variables are often
  * left over from other tools, and the file only matters if a certificate cannot be verified.
  */
-export function readEnvironmentCas(environment: Environment = process.env): string {
+export function readEnvironmentCas(environment: NodeJS.ProcessEnv = process.env): string {
     const texts = listBundles(environment).map(([, bundle]) => ("pem" in bundle ? bundle.pem : ""));
     return [...new Set(texts)].join("");
 }
@@ -77,7 +75,7 @@ export function readEnvironmentCas(environment: Environment = process.env): stri
 export const SYSTEM_STORE_HINT = " If the CA is in the system's store, set NODE_USE_SYSTEM_CA=1.";
 
 /** Returns a sentence about each unusable bundle, with a leading space, to append to an error message. */
-export function describeSkippedBundles(environment: Environment = process.env): string {
+export function describeSkippedBundles(environment: NodeJS.ProcessEnv = process.env): string {
     return listBundles(environment)
         .map(([name, bundle]) => ("fault" in bundle ? ` The file in ${name} ${bundle.fault}.` : ""))
         .join("");

@@ -30,11 +30,13 @@ export function reportsInvalidCertificate(serverMessages: readonly string[]): bo
 
 /** The server responded with an HTTP error status. */
 export class VaultRefusal extends VaultCallError {
-    public readonly status: number;
-    /** The server's error messages, with secrets redacted. */
-    public readonly serverMessages: readonly string[];
-
-    constructor(call: string, status: number, serverMessages: readonly string[], host?: string) {
+    /** @param serverMessages the server's error messages, with secrets redacted */
+    constructor(
+        call: string,
+        public readonly status: number,
+        public readonly serverMessages: readonly string[],
+        host?: string,
+    ) {
         super({
             code: "ServiceError",
             call,
@@ -44,8 +46,6 @@ export class VaultRefusal extends VaultCallError {
                 : getStatusRemedy(status),
         });
         this.name = "VaultRefusal";
-        this.status = status;
-        this.serverMessages = serverMessages;
     }
 }
 

@@ -16,7 +16,7 @@ import {
     type AccessReview,
 } from "../../shared/access/review";
 import { toWarnings, type Message } from "../../shared/access/result";
-import { PortcullisError } from "../../shared/errors";
+import { tryOrUndefined } from "../../shared/errors";
 import { RECOVERY_TOKEN_VARIABLE, type VaultAccess } from "../client/connect";
 import {
     ADMINISTRATORS_GATE,
@@ -231,12 +231,7 @@ function announceStillAdmitted(
 
 /** A preview works without credentials. If they are unusable, the step that needs them reports it. */
 function loadCredentials(context: Context<VaultAccess>): Pick<VaultAccess, "identity" | "recoveryToken"> {
-    try {
-        return context.client;
-    } catch (error) {
-        if (error instanceof PortcullisError) return {};
-        throw error;
-    }
+    return tryOrUndefined(() => context.client) ?? {};
 }
 
 /** Warns if the certificate with which Pulumi signs in works today, but not after the change. */

@@ -8,7 +8,7 @@ import { toSessionKey } from "../../session/request";
 import { SessionStore, type CacheMode } from "../../session/store";
 import { SignInFailed } from "../../sign-in/failure";
 import { getCliProfile, parseProfileCommand } from "../calling-profile";
-import { buildRequest, parseChoice, usageError, type ParsedArgs } from "../flags";
+import { buildRequest, readCacheMode, usageError, type ParsedArgs } from "../flags";
 import { removeStoredData } from "../forget";
 import { printSync } from "../output";
 import { renewSession } from "../renew-session";
@@ -145,8 +145,4 @@ export async function describeSessions({ flags, switches }: ParsedArgs): Promise
 function toRow(profile: string, { flags }: ParsedArgs, session?: Credentials, problem?: string) {
     const [role, user] = [flags.role ?? session?.arn, session?.arn?.split("/").at(-1)];
     return { profile, role, user, expiration: session?.expiration, problem };
-}
-
-function readCacheMode({ flags }: ParsedArgs): CacheMode {
-    return parseChoice("cache", flags.cache, ["keyring", "file"]);
 }

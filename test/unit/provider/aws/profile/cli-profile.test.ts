@@ -6,9 +6,9 @@ import { join, resolve } from "node:path";
 import { cliProfile, type CliProfileState } from "../../../../../provider/aws/profile/cli-profile";
 import type { CliProfileInputs } from "../../../../../provider/aws/profile/inputs";
 import { findStablePath, findCliCommand } from "../../../../../provider/aws/profile/command-path";
-import { hashProfile } from "../../../../../provider/shared/files/drift";
 import { NOW } from "../../../../support/shared/holders";
 import { all, context, home, modeAt, put, refusal, textAt, withOwnHome } from "../../engine/own-home";
+import { digestValue } from "../../../../../provider/shared/canonical-json";
 
 withOwnHome();
 
@@ -240,7 +240,7 @@ describe("the user's settings", () => {
         put(CONFIG, edited);
         await update({
             ...state,
-            digest: hashProfile(edited),
+            digest: digestValue(edited),
             driftedKeys: ["credential_process", "region"],
         });
         expect(textAt(CONFIG)).toBe(edited.replace("edited", LINE));

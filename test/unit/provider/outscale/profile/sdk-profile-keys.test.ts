@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "@jest/globals";
 import { createProvider } from "../../../../../provider/engine/serve";
 import { sdkProfile, type SdkProfileState } from "../../../../../provider/outscale/profile/sdk-profile";
-import { hashProfile } from "../../../../../provider/shared/files/drift";
 import { home, isThere, put, refusal, withOwnHome } from "../../engine/own-home";
 import { CONFIG, create, destroy, inputsOf, parsed, read, SECRET, text, update } from "./folder";
+import { digestValue } from "../../../../../provider/shared/canonical-json";
 
 withOwnHome();
 
@@ -67,7 +67,7 @@ describe("a stored profile for osc-cli", () => {
             '# Written by pulumi-portcullis for the profile "secure" of config.json: do not edit.\nCERTIFICATE\nKEY\n',
         );
         const inputs = inputsOf({ client: "osc-cli", endpoint: api, clientCertificate: pair });
-        return { ...inputs, digest: hashProfile(written), driftedKeys: [], ...adoption };
+        return { ...inputs, digest: digestValue(written), driftedKeys: [], ...adoption };
     }
 
     test("is refused while the program has `client`, and is an update without it", () => {
@@ -123,12 +123,12 @@ describe("an adopted profile", () => {
 });
 
 describe("a state of 0.3.0", () => {
-    const released = { ...inputsOf(SDK), digest: hashProfile(WRITTEN), driftedKeys: [] };
+    const released = { ...inputsOf(SDK), digest: digestValue(WRITTEN), driftedKeys: [] };
 
     test("whose refresh saw the user's keys as drift keeps them", async () => {
         const seen = { ...WRITTEN, ...USERS, region: "edited" };
         save(seen);
-        await update({ ...released, digest: hashProfile(seen), driftedKeys: ["default", "region"] }, SDK);
+        await update({ ...released, digest: digestValue(seen), driftedKeys: ["default", "region"] }, SDK);
         expect(parsed().secure).toEqual({ ...WRITTEN, ...USERS });
     });
 
