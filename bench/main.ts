@@ -23,7 +23,7 @@ import { sshRotation } from "./ssh-rotation";
 import { vaultClusterStart, vaultFailover } from "./vault/cluster";
 import { leavingOpenBao, leavingVault } from "./vault/leaving";
 import { federationGrowth, federationPolicyEdit, federationPreview, federationState } from "./federation";
-import { federationUp } from "./federation-up";
+import { federationOrdinary, federationUp } from "./federation-projects";
 
 const BENCHMARKS: readonly Benchmark[] = [
     providerBytes,
@@ -31,6 +31,7 @@ const BENCHMARKS: readonly Benchmark[] = [
     previewUnchanged,
     previewPluginUnchanged,
     previewPlugin,
+    federationOrdinary,
     federationPreview,
     federationState,
     federationUp,
