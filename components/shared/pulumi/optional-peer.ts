@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { PortcullisError } from "../../../provider/shared/errors";
 import { isPluginProcess } from "../../../provider/engine/classes/plugin";
 import { shellQuote } from "../../../provider/shared/text/shell-quote";
+import { withoutStackTraces } from "./stack-traces";
 
 /** The supported major version of each package. */
 const MAJOR_VERSIONS = {
@@ -34,7 +35,7 @@ export function loadOptionalPeer(
         ? `npm install --prefix ${shellQuote(join(__dirname, "../../.."))} ${packageSpec}`
         : `npm install ${packageSpec}`;
     try {
-        return load(modulePath);
+        return withoutStackTraces(load(modulePath));
     } catch (cause) {
         throw new PortcullisError({
             code: "InvalidConfiguration",
