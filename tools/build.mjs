@@ -66,6 +66,14 @@ for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, requireLibraries(text));
 }
+// A program uses few of the components that these entry points export, so each is loaded when it is first read. They
+// still load provider/engine/classes/dynamic.ts at once, which must prepare the process before Pulumi starts.
+for (const file of ["aws", "kubernetes", "vault"].map((name) => `dist/sdk/${name}.js`)) {
+    let text = readFileSync(file, "utf8");
+    for (const [line, name, call] of text.matchAll(/^var (\w+) = (require\("\.\.\/components\/.*"\));\n/gm))
+        text = text.replace(line, "").replaceAll(`=> ${name}.`, `=> ${call}.`);
+    writeFileSync(file, `${text}require("../provider/engine/classes/dynamic");\n`);
+}
 // Pulumi's provider process loads sdk/serving.ts in every run, so that module and its imports, including zod, are
 // bundled into one file. Resolving 150 small files takes three times as long as reading the bundle.
 const servingBuild = await build({

@@ -1,6 +1,7 @@
 /** Validates a SAML identity provider's metadata for IAM, and adds the previous keys during a key rotation. */
 import { hash, X509Certificate } from "node:crypto";
-import { DOMParser, onWarningStopParsing, XMLSerializer, type Document, type Element } from "@xmldom/xmldom";
+import type * as Xml from "@xmldom/xmldom";
+import type { Document, Element } from "@xmldom/xmldom";
 import { nameArgument } from "../../../provider/shared/text/naming";
 
 const METADATA_NS = "urn:oasis:names:tc:SAML:2.0:metadata";
@@ -96,7 +97,7 @@ export function withFormerKeys(text: string, previousText: string): string {
     const nodeAfterKeys = keys.at(-1)?.descriptor.nextSibling ?? null;
     for (const { descriptor } of added)
         provider.insertBefore(document.importNode(descriptor, true), nodeAfterKeys);
-    return new XMLSerializer().serializeToString(document);
+    return new (loadXml().XMLSerializer)().serializeToString(document);
 }
 
 function listFingerprints({ certificates }: SigningKey): readonly string[] {
@@ -131,9 +132,17 @@ function parseMetadata(text: string): Metadata | string {
     return { document, entityId, provider, keys };
 }
 
+/** A program with OpenID Connect never loads the library. */
+function loadXml(): typeof Xml {
+    // The cast is safe: it is the module's own type.
+    // oxlint-disable-next-line typescript/no-require-imports
+    return require("@xmldom/xmldom") as typeof Xml;
+}
+
 function parseXml(text: string): Document | undefined {
     // Refuse entities, which could read local files or expand without limit.
     if (/<!(?:DOCTYPE|ENTITY)/i.test(text)) return undefined;
+    const { DOMParser, onWarningStopParsing } = loadXml();
     try {
         return new DOMParser({ onError: onWarningStopParsing }).parseFromString(text, "text/xml");
     } catch {
