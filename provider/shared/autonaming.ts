@@ -19,7 +19,8 @@ const settingSchema = ruleSchema.extend({
  * @param setting the setting's JSON
  */
 export function findAutonamingExemption(setting: string | undefined, type: string): string | undefined {
-    const stack = settingSchema.safeParse(tryParseJson(setting ?? "")).data;
+    if (setting === undefined) return undefined;
+    const stack = settingSchema.safeParse(tryParseJson(setting)).data;
     const name = type.replace(/:.*/, "");
     const provider = stack?.providers?.[name];
     const own = provider?.resources?.[type];

@@ -7,7 +7,8 @@ import { createHash } from "node:crypto";
  */
 export function canonicalJson(value: unknown): string {
     const text = JSON.stringify(value) as string | undefined;
-    return text === undefined ? "" : serialize(JSON.parse(text));
+    // Only an object has keys to sort.
+    return text?.includes("{") ? serialize(JSON.parse(text)) : (text ?? "");
 }
 
 /** Returns the SHA-256 of the canonical JSON, in hex. */

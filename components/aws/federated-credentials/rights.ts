@@ -20,7 +20,7 @@ import {
     type Role,
 } from "../../../provider/shared/access/rights";
 import { applyTotalDenial } from "../../../provider/shared/access/statements/difference";
-import { mapValues } from "../../../provider/shared/group-by";
+import { groupBy, mapValues } from "../../../provider/shared/group-by";
 import {
     allowsEverything,
     describeArn,
@@ -310,9 +310,12 @@ function toInput({ outputs, secretNames = [] }: DeployedChild, output: string): 
 
 /** Leaves out the children that the program has added. */
 export function filterOwn(children: readonly DeployedChild[], role: string): readonly DeployedChild[] {
-    return children.filter(({ urn, type, suffix, outputs }) =>
-        type === ROLE_TYPE
-            ? suffix === role
-            : outputs.role === role && suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`),
+    return (groupByRole(children).get(role) ?? []).filter(
+        ({ urn, type, suffix }) =>
+            type === ROLE_TYPE || (suffix.startsWith(`${role}-`) && urn.includes(`$${ROLE_TYPE}$`)),
     );
 }
+
+const groupByRole = memoizeWeak((children: readonly DeployedChild[]) =>
+    groupBy(children, ({ type, suffix, outputs }) => (type === ROLE_TYPE ? suffix : outputs.role)),
+);

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { normalizeLists } from "../../../provider/shared/iam/policy";
 import { tryParseJson } from "../../../provider/shared/json";
+import { memoize } from "../../../provider/shared/memo";
 
 /** The properties that decide who gets in, at AWS and in Vault. */
 export const ACCESS_PROPERTIES =
@@ -18,8 +19,12 @@ export function digestValues(...values: readonly unknown[]): string {
 
 /** A refresh fills in zero or false for what has no value. */
 export function digestValue(value: unknown): string {
+    if (typeof value === "string") return digestText(value);
     return digestValues(value === 0 || value === false ? undefined : value);
 }
+
+/** A check digests each policy about eight times. The cache holds those of a few thousand roles. */
+const digestText = memoize(digestValues, 16_384);
 
 function normalize(value: unknown): unknown[] {
     return normalizeLists(respell(value) ?? []);

@@ -36,9 +36,9 @@ export function withoutPolicy(entry: Entry): Entry {
 }
 
 /** Returns a text that is equal for entries that admit the same callers with the same rights, for as long. */
-export function identifyEntry({ conditions, role, notAfter = "" }: Entry): string {
-    return canonicalJson([conditions, identifyRole(role), notAfter]);
-}
+export const identifyEntry = memoizeWeak(({ conditions, role, notAfter = "" }: Entry): string =>
+    canonicalJson([conditions, identifyRole(role), notAfter]),
+);
 
 export interface RightsChange {
     /** Today's entry. It is secret if its successor is. */

@@ -26,7 +26,9 @@ export function containsPattern(outer: Pattern, inner: Pattern): boolean {
 
 /** Returns whether one of the patterns matches all that `inner` does. */
 export function matchesAny(patterns: readonly string[], inner: string): boolean {
-    return patterns.some((outer) => containsPattern(parsePattern(outer), parsePattern(inner)));
+    return patterns.some((outer) =>
+        /[*?]/.test(outer) ? containsPattern(parsePattern(outer), parsePattern(inner)) : outer === inner,
+    );
 }
 
 /** Returns whether some text matches both patterns. */
