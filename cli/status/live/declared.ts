@@ -9,13 +9,13 @@ import {
 } from "../../../provider/engine/state/exported-state";
 import { parseComponentUrn } from "../../../provider/engine/state/stored-resources";
 import { declaredGrantSchema, GRANT_INPUTS, ROLE_PROPERTIES } from "../../../provider/shared/access/record";
-import { tryParseJson } from "../../../provider/shared/json";
+import { unpackJson } from "../../../provider/shared/access/stored/packed";
 import { groupBy } from "../../../provider/shared/group-by";
 import { filterByType } from "./deployed";
 import { changed, judgeObservations } from "./drift";
 import type { Answer } from "./probe";
 
-const grantsSchema = z.string().transform(tryParseJson).pipe(z.array(declaredGrantSchema));
+const grantsSchema = z.string().transform(unpackJson).pipe(z.array(declaredGrantSchema));
 const inputsSchema = z.record(z.string(), z.record(z.string(), z.unknown()));
 
 export interface Declared {

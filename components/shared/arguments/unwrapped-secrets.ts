@@ -1,5 +1,6 @@
 /** Keeps track of the secret arguments that the plugin has passed to a component as plain values. */
 import * as pulumi from "@pulumi/pulumi";
+import { packJson } from "../../../provider/shared/access/stored/packed";
 import { mapValues } from "../../../provider/shared/group-by";
 import { isDeferred } from "./type-guards";
 
@@ -23,6 +24,11 @@ export function quotesSecret(value: unknown, secrets: readonly string[]): boolea
         value !== null &&
         Object.values(value).some((part) => quotesSecret(part, secrets))
     );
+}
+
+/** Leaves a text with one of the resource's secrets as it is, because only then is it found and encrypted. */
+export function packUnlessSecret(text: string, resource: pulumi.Resource): string {
+    return quotesSecret(text, getUnwrappedSecrets(resource)) ? text : packJson(text);
 }
 
 export function markSecretsInEntries(values: object, secrets: readonly string[]): pulumi.Inputs {

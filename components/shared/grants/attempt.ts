@@ -12,12 +12,13 @@ import {
 import { takesAway } from "../../../provider/shared/access/compare";
 import type { Gate } from "../../../provider/shared/access/gate";
 import { toStoredGate } from "../../../provider/shared/access/stored/gates";
+import { packJson } from "../../../provider/shared/access/stored/packed";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import type { ComponentContext } from "../children/context";
 import { isGrant, type DeclaredGrants } from "./grants";
 import type { DeployedChild } from "../state/find-deployment";
 import { readLastOutputs } from "../state/read-state";
-import { getUnwrappedSecrets, markSecretsInEntries } from "../arguments/unwrapped-secrets";
+import { getUnwrappedSecrets, markSecretsInEntries, packUnlessSecret } from "../arguments/unwrapped-secrets";
 
 /** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
 export class AccessAttempt extends pulumi.ComponentResource {
@@ -46,10 +47,13 @@ export class AccessAttempt extends pulumi.ComponentResource {
             ...(deployers && { deployers: isPreview ? unknown : canonicalJson(deployers) }),
             // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
             ...(writes && {
-                writes: pulumi.secret(isPreview ? pulumi.runtime.unknownValue : canonicalJson(writes)),
+                writes: pulumi.secret(
+                    isPreview ? pulumi.runtime.unknownValue : packJson(canonicalJson(writes)),
+                ),
             }),
-            gates: serializeGates(gates),
-            secretGates: secretGates === undefined ? "" : pulumi.secret(serializeGates(secretGates)),
+            gates: packUnlessSecret(serializeGates(gates), this),
+            secretGates:
+                secretGates === undefined ? "" : pulumi.secret(packJson(serializeGates(secretGates))),
         };
         const planned = isKnown
             ? outputs

@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { hasUnknown } from "../../../provider/engine/inputs";
 import { COMPARED_PROPERTIES } from "../../../provider/shared/access/record";
+import { packJson, unpackJson } from "../../../provider/shared/access/stored/packed";
 import { canonicalJson } from "../../../provider/shared/canonical-json";
 import { mapValues, sortBy } from "../../../provider/shared/group-by";
-import { tryParseJson } from "../../../provider/shared/json";
 import { memoizeWeak } from "../../../provider/shared/memo";
 import { ACCESS_PROPERTIES, digestValue } from "./grant-values";
 import { resolveInputs, type Grant } from "./grants";
@@ -27,14 +27,15 @@ export type GrantDigest = z.output<typeof digestSchema>;
 
 /** Returns undefined if no update has stored any, as in releases up to 0.6.0. */
 export function parseDigests(output: unknown): readonly GrantDigest[] | undefined {
-    return z.array(digestSchema).safeParse(tryParseJson(String(output))).data;
+    return z.array(digestSchema).safeParse(unpackJson(String(output))).data;
 }
 
 /** Returns them as a secret, because an input may be one. A preview leaves them open, for a saved plan. */
 export function formatDigests(digests: readonly GrantDigest[] | undefined): unknown {
-    const text = digests && canonicalJson(sortBy(digests, ({ suffix, type }) => [suffix, type]));
     // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
-    return pulumi.secret(pulumi.runtime.isDryRun() ? pulumi.runtime.unknownValue : (text ?? ""));
+    if (pulumi.runtime.isDryRun()) return pulumi.secret(pulumi.runtime.unknownValue);
+    const sorted = digests && sortBy(digests, ({ suffix, type }) => [suffix, type]);
+    return pulumi.secret(packJson(canonicalJson(sorted)));
 }
 
 export function listProperties({ resource, unmanaged }: Grant): readonly string[] {

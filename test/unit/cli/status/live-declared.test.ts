@@ -2,7 +2,9 @@
 import { describe, expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { restoreDeclared } from "../../../../cli/status/live/declared";
+import { parseDigests } from "../../../../components/shared/grants/digests";
 import { parseStateDetails, type ExportedResource } from "../../../../provider/engine/state/exported-state";
+import { parseAttempt } from "../../../../provider/shared/access/attempt";
 import { exportResources } from "../../../../sdk/testing/state";
 import { simulate, type State } from "../../../support/shared/ordinary/simulate";
 import { runChecks } from "../../../support/status/findings";
@@ -72,6 +74,25 @@ describe("the values that the program has declared", () => {
         const longer = declare("FederatedCredentials", withDeployRole({ maxSessionDuration: "2h" }));
         const { resources } = restoreDeclared(exportState(await update(longer, first)));
         expect(resources.find(({ name }) => name === "gate-deploy")?.outputs.maxSessionDuration).toBe(7_200);
+    });
+
+    test("outlast a refresh if they are so many that they are packed", async () => {
+        const roles = Object.fromEntries(
+            Array.from({ length: 180 }, (_none, index) => [`app-${index}`, { subjects: [MAIN] }]),
+        );
+        const first = await update(declare("FederatedCredentials", { roles, protect: [] }));
+        const deployed = exportState(first);
+        const findOutputs = (state: State, name: string) =>
+            [...state.values()].find((each) => each.name === name)?.outputs ?? {};
+        const attempt = findOutputs(first, "gate-attempt");
+        const { grantValues } = deployed.find(({ name }) => name === "gate-access")?.inputs ?? {};
+        expect([attempt.gates, grantValues]).toEqual(Array(2).fill(expect.stringMatching(/^deflate:/)));
+        expect(parseAttempt(attempt)?.gates?.planned[0]?.entries).toHaveLength(180);
+        const { resources } = restoreDeclared(refresh(deployed, /:Role$/, "assumeRolePolicy"));
+        expect(listOutputs(resources)).toEqual(listOutputs(deployed));
+        const digests: unknown = pulumi.runtime.unwrapRpcSecret(findOutputs(first, "gate").grantDigests);
+        expect(digests).toMatch(/^deflate:/);
+        expect(parseDigests(digests)).toHaveLength(181);
     });
 
     test("are those of the program if a change has not reached the grant", async () => {
