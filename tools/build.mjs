@@ -167,6 +167,9 @@ writeFileSync(
     "dist/generated/schema.json",
     JSON.stringify(JSON.parse(readFileSync("generated/schema.json", "utf8"))),
 );
+// Emulated CloudHSM clusters that were created by version 0.1.0 still run `cloudhsm-cli` from this path.
+mkdirSync("dist/emulators/cloudhsm-cli", { recursive: true });
+writeFileSync("dist/emulators/cloudhsm-cli/main.js", 'require("../cloudhsm/main.js");\n');
 // See provider/engine/installation/inline-host.ts.
 const dynamicHost = "@pulumi/pulumi/cmd/dynamic-provider";
 const fallbackHost = `dist/provider/engine/installation/fallback/${dynamicHost}`;
