@@ -34,7 +34,11 @@ describe("the reference", function () {
         // The index, the exit codes and the limits stand beside the components.
         assert.equal(pages.filter((path) => path.split("/").length === 3).length, COMPONENTS.size + 3);
         // All but TlsFilesCheck, NodeRelease, TrustRecord and the four in `shared`, which programs cannot import.
-        assert.equal(resources.length, Object.keys(RESOURCE_TYPES).length - 7);
+        assert.equal(
+            resources.length,
+            Object.keys(RESOURCE_TYPES).length - 7,
+            `Export each new resource from sdk/, or count it as internal in ${__filename}.`,
+        );
     });
 
     it("is not written where the catalogue and the classes differ", () => {
