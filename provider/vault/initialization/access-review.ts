@@ -47,9 +47,15 @@ export function reviewFirstAccess(inputs: Planned, now: Date): AccessReview {
     return reviewGates(describeGates(undefined, inputs), undefined, reviewed, now);
 }
 
-/** Warns of an `allowLockout` that outlasts its change. The review cannot: it runs too late to store a warning. */
+/** Warns of an `allowLockout` in a change that can lock nobody out. The review cannot: it runs too late to store a warning. */
 export function listLeftoverWarnings(inputs: Planned, lastInputs: unknown): readonly string[] {
-    const isLeftover = (["allowLockout", "administrators", "node"] as const).every((name) =>
+    // A new value may confirm what an adoption removes, which only the update sees.
+    const names = [
+        "administrators",
+        "node",
+        ...(inputs.adopt === true ? (["allowLockout"] as const) : []),
+    ] as const;
+    const isLeftover = names.every((name) =>
         isUnchanged(inputs[name] ?? null, getProperty(lastInputs, name) ?? null),
     );
     return isLeftover && inputs.allowLockout !== undefined ? [describeUnusedToken()] : [];

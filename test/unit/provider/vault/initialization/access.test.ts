@@ -65,6 +65,7 @@ test("an `allowLockout` that outlasts its change is a warning about the program"
     const warn = (last: object) => vaultInitialization.check(inputs, new Date(), last).warnings;
     expect(warn(checkedInputs(inputs))).toEqual([expect.stringContaining("confirms no lock-out")]);
     expect(warn(checkedInputs(given({ bob: "bob" }, { allowLockout: "old" })))).toEqual([]);
+    expect(warn(checkedInputs(given({ ada: "ada" })))).toHaveLength(1);
     expect(preview(deploy({ ada: "ada" }), inputs)).toBe("");
 });
 
