@@ -1,6 +1,12 @@
 /** Builds the IAM policies that SshKeyRotation and SshCertificates share, mostly for their Lambda functions. */
 import type { WorkerTag } from "../../workloads/ssh/rotation/settings";
-import { policyDocument, type ArnScope, type PolicyDocument, type Statement } from "../shared/aws/policies";
+import {
+    policyDocument,
+    allow,
+    type ArnScope,
+    type PolicyDocument,
+    type Statement,
+} from "../shared/aws/policies";
 
 export function buildLambdaTrustPolicy(): PolicyDocument {
     return policyDocument([
@@ -17,12 +23,7 @@ export function buildLambdaTrustPolicy(): PolicyDocument {
 /** Allows a function to list the workers (SSH hosts), read SSM command results, and keep a table of workers. */
 export function allowTrackingWorkers(tableArn: string): readonly Statement[] {
     return [
-        {
-            Sid: "RememberWorkers",
-            Effect: "Allow",
-            Action: ["dynamodb:DeleteItem", "dynamodb:PutItem", "dynamodb:Scan"],
-            Resource: [tableArn],
-        },
+        allow("RememberWorkers", ["dynamodb:DeleteItem", "dynamodb:PutItem", "dynamodb:Scan"], [tableArn]),
         {
             // These actions do not support resource-level permissions.
             Sid: "FindWorkers",
@@ -42,14 +43,9 @@ export function allowTrackingWorkers(tableArn: string): readonly Statement[] {
 /** Allows `portcullis ssh` to read the workers' records, and to ask EC2 which workers have started or terminated. */
 export function allowFindingWorkers(tableArn: string): readonly Statement[] {
     return [
-        { Sid: "FindTheWorkers", Effect: "Allow", Action: ["dynamodb:Scan"], Resource: [tableArn] },
-        {
-            Sid: "SeeWhichWorkersRun",
-            Effect: "Allow",
-            // This action cannot be limited to instances or tags.
-            Action: ["ec2:DescribeInstances"],
-            Resource: ["*"],
-        },
+        allow("FindTheWorkers", ["dynamodb:Scan"], [tableArn]),
+        // This action cannot be limited to instances or tags.
+        allow("SeeWhichWorkersRun", ["ec2:DescribeInstances"], ["*"]),
     ];
 }
 
@@ -113,18 +109,8 @@ export function buildRuntimePolicy(options: {
     readonly isInVpc: boolean;
 }): PolicyDocument {
     return policyDocument([
-        {
-            Sid: "WriteTheLog",
-            Effect: "Allow",
-            Action: ["logs:CreateLogStream", "logs:PutLogEvents"],
-            Resource: [`${options.logGroupArn}:*`],
-        },
-        {
-            Sid: "KeepWhatFailed",
-            Effect: "Allow",
-            Action: ["sqs:SendMessage"],
-            Resource: [options.queueArn],
-        },
+        allow("WriteTheLog", ["logs:CreateLogStream", "logs:PutLogEvents"], [`${options.logGroupArn}:*`]),
+        allow("KeepWhatFailed", ["sqs:SendMessage"], [options.queueArn]),
         ...(options.isInVpc
             ? [{ Sid: "JoinTheVpc", Effect: "Allow", ...NETWORK_INTERFACE_ACCESS } as const]
             : []),

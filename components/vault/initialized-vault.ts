@@ -14,20 +14,16 @@ import { loadVault } from "./vault-pki/vault";
 
 export type ProviderSignIn = Pick<ProviderArgs, "caCertFile" | "authLogin" | "authLoginCert">;
 
-export interface InitializedVault {
-    readonly initialization: VaultInitialization;
-    /** Unknown until Vault is initialised, so that a provider does not connect in a preview before then. */
-    readonly providerAddress: pulumi.Output<string>;
-    readonly provider: pulumi.ProviderResource;
-}
-
-/** @internal */
+/**
+ * `providerAddress` is unknown until Vault is initialised, so that a provider does not connect in a preview before then.
+ * @internal
+ */
 export function initializeVault(
     { kind, name, parent }: Pick<Context, "kind" | "name" | "parent">,
     cluster: VaultCluster,
     args: VaultInitializationArgs,
     signIn: ProviderSignIn,
-): InitializedVault {
+) {
     const initialization = new VaultInitialization(
         `${name}-initialization`,
         { ...cluster.initialization, ...args },

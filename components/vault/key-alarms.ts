@@ -2,11 +2,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CheckFailure } from "../../provider/engine/resource";
 import { parseKmsKeyId } from "../shared/aws/adoption";
-import { topicArnField } from "../shared/arguments/aws-fields";
+import { topicArnField, TOPIC_ARN } from "../shared/arguments/aws-fields";
 import { schemaFor } from "../shared/arguments/schema";
-import { TOPIC_ARN } from "../shared/arguments/aws-fields";
 import { createRuleRole, forwardEventsToTopic, type RuleContext } from "../shared/aws/event-rules";
-import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
+import { policyDocument, allow, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
 import { withMockFallback } from "../shared/pulumi/mock-fallback";
 import type { VaultAlarmsArgs } from "./alarm-args";
 
@@ -98,7 +97,5 @@ function formatBusArn({ partition, region, account }: ArnScope): string {
 }
 
 function buildRelayPolicy(scope: ArnScope): PolicyDocument {
-    return policyDocument([
-        { Sid: "Relay", Effect: "Allow", Action: ["events:PutEvents"], Resource: [formatBusArn(scope)] },
-    ]);
+    return policyDocument([allow("Relay", ["events:PutEvents"], [formatBusArn(scope)])]);
 }

@@ -1,5 +1,5 @@
 /** Defines the s3:// URLs from which nodes and drills download programs, and the policy that allows it. */
-import { policyDocument, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
+import { policyDocument, allow, type ArnScope, type PolicyDocument } from "../shared/aws/policies";
 
 const S3_SCHEME = "s3://";
 
@@ -28,7 +28,7 @@ export function buildDownloadPolicy(
     const toArn = (path: string): string => `arn:${partition}:s3:::${path}`;
     const buckets = new Set(objects.map((path) => path.slice(0, path.indexOf("/"))));
     return policyDocument([
-        { Sid: "Download", Effect: "Allow", Action: ["s3:GetObject"], Resource: objects.map(toArn) },
+        allow("Download", ["s3:GetObject"], objects.map(toArn)),
         {
             Sid: "DecryptDownloads",
             Effect: "Allow",

@@ -1,6 +1,6 @@
 /** Builds the IAM policy that lets cert-manager answer ACME DNS challenges in one Route 53 hosted zone. */
 import type { ResolvedAcmeArgs } from "./issuers/acme";
-import { policyDocument, type PolicyDocument } from "../../shared/aws/policies";
+import { policyDocument, allow, type PolicyDocument } from "../../shared/aws/policies";
 
 /**
  * Allows writing only TXT records in the hosted zone. Unless `followCnames` is set, only the challenge names of `zones`
@@ -14,13 +14,8 @@ export function buildDnsPolicy(
     const namesKey = "route53:ChangeResourceRecordSetsNormalizedRecordNames";
     const typesKey = "route53:ChangeResourceRecordSetsRecordTypes";
     return policyDocument([
-        {
-            Sid: "SeeChangesDone",
-            Effect: "Allow",
-            Action: ["route53:GetChange"],
-            // Change IDs are not known in advance.
-            Resource: [`arn:${partition}:route53:::change/*`],
-        },
+        // Change IDs are not known in advance.
+        allow("SeeChangesDone", ["route53:GetChange"], [`arn:${partition}:route53:::change/*`]),
         {
             Sid: "WriteProofs",
             Effect: "Allow",

@@ -105,13 +105,10 @@ export class AccountMfa extends Component {
 
 /** Declares the authorities and the clients' certificates, and chooses the one that Pulumi presents. */
 function createCertificates(context: Context, args: AccountSettings, opts: pulumi.ResourceOptions): Setup {
-    const { name, parent } = context;
-    const savedOutputs = readSavedOutputs(parent, context.readChildren);
-    const hints = buildSavedOutputHints(parent, context, Object.keys(args.clients ?? {}), opts, savedOutputs);
-    const authorities = args.clients
-        ? createAuthorities(name, args.authority, parent, hints)
-        : { accepted: [] };
-    const clients = createClients(name, args.clients ?? {}, authorities, parent);
+    const savedOutputs = readSavedOutputs(context.parent, context.readChildren);
+    const hints = buildSavedOutputHints(context, Object.keys(args.clients ?? {}), opts, savedOutputs);
+    const authorities = args.clients ? createAuthorities(context, args.authority, hints) : { accepted: [] };
+    const clients = createClients(context, args.clients ?? {}, authorities);
     const operator = chooseOperator(args, clients, savedOutputs);
     return { ...context, args, savedOutputs, hints, authorities, clients, operator };
 }

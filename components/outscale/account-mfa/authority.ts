@@ -12,6 +12,7 @@ import { UNPROTECTED } from "./options";
 import { withHints, type HintArgs } from "./hints";
 import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
 import { nameArgument, quoteArgument, spellArgument } from "../../../provider/shared/text/naming";
+import type { ComponentContext } from "../../shared/children/context";
 
 /** An authority whose client certificates the account's API access rules accept. */
 export interface AcceptedAuthority {
@@ -35,16 +36,6 @@ export interface Authorities {
     readonly issuer?: Issuer;
 }
 
-export function createAuthorities(
-    name: string,
-    args: MadeAuthorityArgs | GivenAuthorityArgs,
-    parent: pulumi.Resource,
-    hints: HintArgs,
-): Authorities {
-    if ("certificates" in args) return useExistingAuthorities(args, parent);
-    return createGenerations(name, args, parent, hints);
-}
-
 /** Returns the numbers of the accepted generations, starting with the current one. */
 export function listGenerations({ generation = 1, keepPrevious = true }: MadeAuthorityArgs): number[] {
     return keepPrevious && generation > 1 ? [generation, generation - 1] : [generation];
@@ -53,12 +44,12 @@ export function listGenerations({ generation = 1, keepPrevious = true }: MadeAut
 /** Changes to these arguments are ignored for the previous generation, which must stay as it is. */
 const IDENTITY_ARGS = ["commonName", "organization", "keyAlgorithm"] as const;
 
-function createGenerations(
-    name: string,
-    args: MadeAuthorityArgs,
-    parent: pulumi.Resource,
+export function createAuthorities(
+    { name, parent }: ComponentContext,
+    args: MadeAuthorityArgs | GivenAuthorityArgs,
     hints: HintArgs,
 ): Authorities {
+    if ("certificates" in args) return useExistingAuthorities(args, parent);
     const { generation: _number, keepPrevious: _keep, privateKeyFile, commonName, ...subject } = args;
     // The default common name contains the project, stack and component names. Renaming one must not change it.
     const ignoredWhileIssuing = commonName === undefined ? ["commonName"] : [];

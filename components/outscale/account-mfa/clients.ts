@@ -17,6 +17,7 @@ import { findClient } from "./references";
 import { withHints } from "./hints";
 import { toCertificatePem } from "../../../provider/pki/x509/file-formats";
 import { nameInputs } from "../../../provider/engine/classes/dynamic";
+import type { ComponentContext } from "../../shared/children/context";
 
 export interface Client {
     readonly name: string;
@@ -31,17 +32,15 @@ export interface Client {
 }
 
 export function createClients(
-    componentName: string,
+    context: ComponentContext,
     args: NonNullable<AccountMfaArgs["clients"]>,
     { issuer }: Authorities,
-    parent: pulumi.Resource,
 ): readonly Client[] {
     if (issuer === undefined) return [];
     const fingerprint = issuer.certificatePem.apply((pem) => certificateFieldOrEmpty(pem, fingerprintSha1));
     return Object.entries(args).map(([clientName, clientArgs]) => {
         if ("certificatePem" in clientArgs) return useExistingCertificate(clientName, clientArgs);
-        const issued = issueCertificate(componentName, clientName, clientArgs, issuer, parent);
-        return { ...issued, issuer: fingerprint };
+        return { ...issueCertificate(context, clientName, clientArgs, issuer), issuer: fingerprint };
     });
 }
 
@@ -66,11 +65,10 @@ const ISSUER_ARGUMENTS = {
 };
 
 function issueCertificate(
-    componentName: string,
+    { name, parent }: ComponentContext,
     clientName: string,
     args: IssuedClientArgs,
     issuer: Issuer,
-    parent: pulumi.Resource,
 ): Client {
     const { privateKeyPem, privateKeyFile } = issuer;
     const commonName = args.commonName ?? clientName;
@@ -81,11 +79,8 @@ function issueCertificate(
     const inputs = { ...args, commonName, authorityCertificatePem: issuer.certificatePem, ...authorityKey };
     // Override Pulumi's inherited `protect` option, so that a client can still be removed.
     const certificate = new ClientCertificate(
-        `${componentName}-client-${clientName}`,
-        withHints(
-            { ...inputs, ...nameInputs(ISSUER_ARGUMENTS) },
-            { component: componentName, part: clientName },
-        ),
+        `${name}-client-${clientName}`,
+        withHints({ ...inputs, ...nameInputs(ISSUER_ARGUMENTS) }, { component: name, part: clientName }),
         { parent, ...UNPROTECTED },
     );
     const { certificatePem } = certificate;

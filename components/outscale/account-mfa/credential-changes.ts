@@ -14,7 +14,6 @@ import { readIssuedCertificates } from "../../../provider/pki/clients/stored-cli
 import { fingerprintKey } from "../../../provider/pki/valid-certificates";
 import { parseCertificate } from "../../../provider/pki/x509/parsed-certificate";
 import { readStoredPublicKey } from "../../../provider/pki/x509/request";
-import { tryOrUndefined } from "../../../provider/shared/errors";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import { report } from "../../shared/pulumi/warn";
@@ -115,10 +114,14 @@ async function listClientChanges(
 
 /** Returns undefined for what is not known, or invalid, which the provider reports. */
 function readKey(pem: unknown, isCertificate: boolean): string | undefined {
-    if (typeof pem !== "string") return undefined;
-    return tryOrUndefined(() =>
-        fingerprintKey(isCertificate ? parseCertificate(pem).publicKey : readStoredPublicKey(pem, "csrPem")),
-    );
+    try {
+        if (typeof pem !== "string") return undefined;
+        return fingerprintKey(
+            isCertificate ? parseCertificate(pem).publicKey : readStoredPublicKey(pem, "csrPem"),
+        );
+    } catch {
+        return undefined;
+    }
 }
 
 function describeLongerValidity(

@@ -4,7 +4,7 @@ import type { Hints } from "../../../provider/outscale/mfa/hints";
 import { HINTS_INPUT } from "../../../provider/engine/engine-names";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
 import type { StoredOutputs } from "../../../provider/engine/classes/stack-state";
-import type { DeployedContext } from "../../shared/children/context";
+import type { DeployedContext, ComponentContext } from "../../shared/children/context";
 import { resolveUrn } from "../../shared/arguments/plain-values";
 import { registerComponent } from "./aliases";
 import { describeDeployed } from "./outputs/deployed-children";
@@ -23,8 +23,7 @@ export function withHints<Args extends object>(args: Args, hints: HintArgs): Arg
  * to detect a rename.
  */
 export function buildSavedOutputHints(
-    component: pulumi.Resource,
-    { name, readChildren }: DeployedContext,
+    { name, parent: component, readChildren }: ComponentContext & DeployedContext,
     clientNames: readonly string[],
     opts: pulumi.ResourceOptions,
     savedOutputs: Promise<StoredOutputs["outputs"] | undefined>,

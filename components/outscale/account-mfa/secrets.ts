@@ -13,12 +13,7 @@ const NEVER_QUOTED = /Pems?$|^(password|secretKey|certificates)$/;
 /** A program may give the component children of its own, which have other secrets and may have other providers. */
 const OWN_TYPES = new Set(Object.keys(RESOURCE_TYPES).flatMap(toEngineTypes));
 
-export interface QuotableValues {
-    readonly secret: readonly string[];
-    readonly plain: readonly string[];
-}
-
-export async function readQuotableValues(args: AccountMfaArgs): Promise<QuotableValues> {
+export async function readQuotableValues(args: AccountMfaArgs) {
     const { secret, plain, done } = collectStrings(args, (key) => !NEVER_QUOTED.test(key));
     await done;
     return { secret: [...secret], plain: [...plain] };

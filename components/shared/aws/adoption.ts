@@ -40,6 +40,16 @@ export function withImports(
     return { ...listing, transforms: [transform, ...(options?.transforms ?? [])] };
 }
 
+/** `super` needs the options before the component can look anything up, so `findWith` supplies the lookup later. */
+export function prepareImports(opts: pulumi.ComponentResourceOptions | undefined, isAdopting: boolean) {
+    let findId: FindId | undefined;
+    return {
+        isAdopting,
+        options: isAdopting ? withImports(opts, async (child) => findId?.(child)) : opts,
+        findWith: (find: FindId): void => void (findId = find),
+    };
+}
+
 /** Awaits a lookup through the AWS provider. Returns undefined if the object does not exist. */
 export function ignoreNotFound<T>(lookup: Promise<T>): Promise<T | undefined> {
     // The provider reports errors only as text. Codes are matched by case, because a bucket's name may contain one.

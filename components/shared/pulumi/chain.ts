@@ -41,6 +41,12 @@ export class ResourceChain {
         return this.add((chained) => new Class(name, args, chained), opts);
     }
 
+    /** Declares a record as the last link, so that it is only written once every other one has succeeded. */
+    finish<Rest, T extends pulumi.Resource>(record: (args: Rest & { after: Children }) => T, rest: Rest): T {
+        const after = pulumi.Resource.isInstance(this.last) ? [this.last] : [];
+        return this.add(() => record({ ...rest, after }));
+    }
+
     /** Waits until Pulumi has finished the resources, including those that are added meanwhile. */
     async waitForAll(): Promise<void> {
         const { last } = this;

@@ -16,10 +16,11 @@ import {
     UNCHECKED_ON_WORKERS,
     type Roles,
 } from "../access";
-import { listNetworks, type CertificatesConfig } from "./config";
+import type { CertificatesConfig } from "./config";
 import { BOUNDARY, type ReadChild, type Setting } from "../../shared/access/gains";
 import { readLifetime, readList, readText } from "../../shared/access/setting-values";
 import { nameArgument } from "../../../provider/shared/text/naming";
+import { listNetworks } from "./networks";
 
 /** The certificates that one authority issues. */
 interface Issuance {

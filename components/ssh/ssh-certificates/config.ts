@@ -1,11 +1,11 @@
 /** Converts the checked arguments of SshCertificates to what its functions and Vault's roles take. */
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
-import { isRange, getNetworkAddress } from "../../../provider/shared/ranges";
 import type { Settings } from "../../shared/arguments/schema";
 import { withMockFallback } from "../../shared/pulumi/mock-fallback";
 import type { SshCertificatesArgs } from "./args";
 import type { createCertificatesSchema } from "./schema";
+import { listNetworks } from "./networks";
 
 export type CertificatesConfig = ReturnType<typeof resolveCertificatesConfig>;
 
@@ -40,12 +40,4 @@ export function resolveCertificatesConfig(
 /** Leaves out what Pulumi's usual mocks give no value. */
 function resolveList(list: pulumi.Input<pulumi.Input<string>[]>): pulumi.Output<string[]> {
     return withMockFallback(pulumi.output(list), []).apply((items) => items.filter(Boolean));
-}
-
-/** Clears the host bits, so `10.1.2.3/8` becomes `10.0.0.0/8`. sshd rejects certificates that have host bits set. */
-export function listNetworks(sourceAddresses: readonly string[]): string[] {
-    return sourceAddresses.map((text) => {
-        const [, prefix] = text.split("/");
-        return prefix === undefined || !isRange(text) ? text : `${getNetworkAddress(text)}/${prefix}`;
-    });
 }

@@ -5,6 +5,7 @@ import {
     allowAccount,
     keyAdminStatement,
     policyDocument,
+    allow,
     type ArnScope,
     type PolicyDocument,
     type Statement,
@@ -49,12 +50,7 @@ export function buildCallerPolicy(arns: { signerArn?: string; tableArn: string }
     const { signerArn, tableArn } = arns;
     if (signerArn === undefined) return policyDocument(allowFindingWorkers(tableArn));
     return policyDocument([
-        {
-            Sid: "HaveCertificates",
-            Effect: "Allow",
-            Action: ["lambda:InvokeFunction"],
-            Resource: [signerArn],
-        },
+        allow("HaveCertificates", ["lambda:InvokeFunction"], [signerArn]),
         ...allowFindingWorkers(tableArn),
     ]);
 }
@@ -68,5 +64,5 @@ export function buildVaultSigningPolicy(mountsParentPath: string): string {
 }
 
 function allowSigning(keyArns: readonly string[]): Statement {
-    return { Sid: "SignCertificates", Effect: "Allow", Action: ["kms:Sign"], Resource: keyArns };
+    return allow("SignCertificates", ["kms:Sign"], keyArns);
 }

@@ -13,7 +13,7 @@ import { limitList, schemaFor } from "../../shared/arguments/schema";
 import { checkVpc, createNameRule, createWorkerFields, rolesField } from "../worker-arguments";
 import type { SshCertificatesArgs, SshVaultArgs } from "./args";
 import { nameArgument } from "../../../provider/shared/text/naming";
-import { listNetworks } from "./config";
+import { listNetworks } from "./networks";
 
 /** In bytes: Lambda's limit for environment variables, and the least that each authority adds to those variables. */
 const [MAX_ENVIRONMENT_SIZE, AUTHORITY_SIZE] = [4_096, 275];

@@ -37,7 +37,7 @@ import {
 } from "./settings";
 
 export const PEOPLE_GATE = "people";
-export const WORKLOADS_GATE = "workloads";
+const WORKLOADS_GATE = "workloads";
 
 export type People = Pick<
     PlannedPeople,

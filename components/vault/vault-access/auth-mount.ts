@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type * as Vault from "@pulumi/vault";
 import type { ResourceChain } from "../../shared/pulumi/chain";
 import type { DeployedContext } from "../../shared/children/context";
+import type { InputGate } from "../../shared/pulumi/guard";
 import { markDescription } from "../ownership/decision";
 import { loadVault } from "../vault-pki/vault";
 import { SIGNING_ALGORITHMS } from "./settings";
@@ -12,10 +13,12 @@ export interface AccessContext extends DeployedContext {
     /** Declares resources so that Pulumi creates them one at a time, once the lock-out check has passed. */
     readonly chain: ResourceChain;
     readonly takeover: Promise<TakeoverPlan>;
+    /** The Vault provider's namespace, "" for the root. */
+    readonly namespace: Promise<string>;
     /** The component's URN, with which it marks what it owns. */
     readonly owner: Promise<string>;
     /** Delays work on the arguments until they are validated. */
-    readonly whenValid: <T>(input: T) => pulumi.Output<pulumi.Unwrap<T>>;
+    readonly whenValid: InputGate;
 }
 
 export type RoleFields = Omit<Vault.jwt.AuthBackendRoleArgs, "roleName">;
@@ -38,12 +41,8 @@ export function createAuthMount(
 ): Vault.AuthBackend {
     const { AuthBackend, generic } = loadVault("VaultAccess");
     const mountArgs = { type, path, description: owner.then((urn) => markDescription(description, urn)) };
-    const mount = chain.create(
-        AuthBackend,
-        `${name}-auth-${path}`,
-        mountArgs,
-        applyTakeover(takeover, `auth-${path}`),
-    );
+    const options = applyTakeover(takeover, `auth-${path}`);
+    const mount = chain.create(AuthBackend, `${name}-auth-${path}`, mountArgs, options);
     const configArgs = {
         path: `auth/${path}/config`,
         dataJson: pulumi.jsonStringify({ ...config, jwt_supported_algs: SIGNING_ALGORITHMS }),

@@ -8,7 +8,7 @@ import {
 } from "../../../provider/shared/access/gate";
 import { matchesAny } from "../../../provider/shared/access/patterns";
 import { listValues } from "../../../provider/vault/client/lost-values";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 import { describeGates, PEOPLE_GATE, type Cluster, type People, type Workload } from "./access";
 import { listDeployedMounts, readBindings, readDeployedTrust } from "./deployed";
 import { PEOPLE_ROLE } from "./settings";
@@ -45,13 +45,6 @@ export function readDeployedGates(
     const people = mount === undefined ? undefined : readPeople(children, mount, lastPeople);
     const clusters = listMounts("jwt").flatMap((path) => readCluster(children, path, findEntry(path)));
     return describeGates(name, { people, clusters }, readCondition(entries[0]?.conditions.namespace) ?? "");
-}
-
-function findOutputs(
-    children: readonly DeployedChild[],
-    wanted: string,
-): DeployedChild["outputs"] | undefined {
-    return children.find(({ suffix }) => suffix === wanted)?.outputs;
 }
 
 function readPeople(

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { tryParseJson } from "../../../provider/shared/json";
 import { listValues } from "../../../provider/vault/client/lost-values";
-import type { DeployedChild } from "../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../shared/state/find-deployment";
 
 /** The fields of `auth/<path>/config` that say whose tokens are accepted. */
 export const trustSchema = z.object({
@@ -21,7 +21,7 @@ export function listDeployedMounts(children: readonly DeployedChild[]): readonly
 
 /** Returns undefined until Vault has accepted a configuration. */
 export function readDeployedTrust(children: readonly DeployedChild[], mount: string): Trust | undefined {
-    const dataJson = children.find(({ suffix }) => suffix === `config-${mount}`)?.outputs.dataJson;
+    const dataJson = findOutputs(children, `config-${mount}`)?.dataJson;
     return typeof dataJson === "string" ? trustSchema.safeParse(tryParseJson(dataJson)).data : undefined;
 }
 

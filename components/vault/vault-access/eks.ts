@@ -13,8 +13,7 @@ export function isMistakenEksIssuer(issuer: string): boolean {
 }
 
 export function warnOfFixedKeys(
-    label: string,
-    cluster: Omit<VaultWorkloadsArgs, "roles">,
+    { label, ...cluster }: Omit<VaultWorkloadsArgs, "roles"> & { label: string },
     parent: pulumi.Resource,
 ): void {
     if (cluster.publicKeys === undefined) return;

@@ -6,7 +6,14 @@ import { withoutDependencies } from "../../shared/pulumi/output-dependencies";
 import { loadVault } from "../vault-pki/vault";
 import { type AccessContext, createAuthMount, declareRole, type RoleFields } from "./auth-mount";
 import { applyTakeover } from "../vault-pki/transforms";
-import { deriveGroupName, listScopes, normalizePolicies, PEOPLE_ROLE, type PeopleSettings } from "./settings";
+import {
+    deriveGroupName,
+    listScopes,
+    normalizePolicies,
+    PEOPLE_ROLE,
+    type PeopleSettings,
+    type AccessSettings,
+} from "./settings";
 import { toSeconds } from "../vault-pki/settings";
 import { toReadablePem } from "../../../provider/pki/x509/file-formats";
 
@@ -36,12 +43,16 @@ export function buildPeopleFields({ tokenTtl }: Pick<PeopleSettings, "tokenTtl">
     };
 }
 
+/** Returns the redirect URIs. They do not wait for the check, so that a program can create the client from them. */
 export function createPeople(
     context: AccessContext,
-    people: PeopleSettings,
-    clientSecret: pulumi.Input<string>,
-    redirectUris: pulumi.Output<string[]>,
-): void {
+    { address, people }: AccessSettings,
+    clientSecret: pulumi.Input<string> = "",
+) {
+    const redirectUris = pulumi
+        .output(address)
+        .apply((url) => (people ? listRedirectUris(url, people.mount) : []));
+    if (people === undefined) return redirectUris;
     const { whenValid } = context;
     const { mount: path, groupsClaim, mfa, groups } = people;
     const mount = createAuthMount(context, {
@@ -74,6 +85,7 @@ export function createPeople(
     // The role comes before the groups: an update that requires MFA and grants more must not grant it without MFA first.
     declareRole(context, path, PEOPLE_ROLE, roleArgs);
     createGroups(context, people, mount.accessor);
+    return redirectUris;
 }
 
 /** The policies are on groups and not on tokens, so a change applies at once, also to those who are signed in. */

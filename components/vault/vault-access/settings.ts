@@ -1,5 +1,5 @@
 /** Arranges VaultAccess's checked arguments as sorted lists, and converts them to what Vault stores. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import { sortBy, sortDistinct } from "../../../provider/shared/group-by";
 import { ADMINISTRATOR_POLICY } from "../../../provider/vault/initialization/policies";
@@ -91,6 +91,6 @@ export function toServiceAccount(subject: string): string | undefined {
 /** Names Vault's group after the identity provider's. The digest keeps "/a/b" and "a-b" apart. */
 export function deriveGroupName(mount: string, claimValue: string): string {
     const words = claimValue.toLowerCase().match(/[a-z0-9]+/g) ?? [];
-    const digest = createHash("sha256").update(claimValue).digest("hex").slice(0, 8);
+    const digest = hash("sha256", claimValue).slice(0, 8);
     return [...mount.split("/"), ...words, digest].join("-");
 }

@@ -17,14 +17,13 @@ import { loadVault } from "../vault-pki/vault";
 import { tieToCluster } from "../cluster-contents";
 import { alignPeople, describeGates, findLostMfa, listAdministratorGroups } from "./access";
 import type { VaultAccessArgs, WorkloadsByLabel } from "./args";
-import type { AccessContext } from "./auth-mount";
 import { warnOfFixedKeys } from "./eks";
 import { readDeployedGates } from "./deployed-access";
 import { listSignInSettings } from "./gains";
-import { createPeople, listRedirectUris } from "./people";
+import { createPeople } from "./people";
 import type { PlannedSettings } from "./planned";
 import { assertMountsKept } from "./renamed-clusters";
-import { resolveAccessSettings } from "./settings";
+import { resolveAccessSettings, type AccessSettings } from "./settings";
 import { explainPrerequisites } from "./prerequisites";
 import { planTakeover } from "./takeover";
 import { createWorkloads, type DeclaredWorkloads, type WorkloadsAccess } from "./workloads";
@@ -40,6 +39,7 @@ import { reportGains } from "../../shared/access/gains";
 import { watchPolicyEdits } from "./policies/policy-edits";
 import { accessSchema } from "./schema";
 import { warnAboutBundle } from "../../pki/certificate-warnings";
+import type { Settings } from "../../shared/arguments/schema";
 
 /**
  * Sign-in to Vault or OpenBao without long-lived secrets: people by OpenID Connect, with policies by group, and
@@ -63,26 +63,42 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
         const parsed = this.parseArgs<VaultAccessArgs, z.output<typeof accessSchema>>(args, accessSchema);
         loadVault("VaultAccess");
         const settings = resolveAccessSettings(parsed);
-        const { address, people, clusters } = settings;
-        for (const { label, roles, ...cluster } of clusters) warnOfFixedKeys(label, cluster, this);
-        warnAboutBundle(this, "oidc.caBundle", people?.caBundle);
-        for (const { label, caBundle, publicKeys } of clusters)
-            if (publicKeys === undefined) warnAboutBundle(this, `workloads["${label}"].caBundle`, caBundle);
-        const deployed = this.createChildContext(parsed);
-        const findNames = watchPolicies(deployed, settings, opts?.dependsOn);
+        warnAboutSettings(this, settings);
+        const context = this.checkSignIn(parsed, settings, opts?.dependsOn);
+        // The cast is safe: the keys are the labels and the roles of `args.workloads`.
+        this.workloads = createWorkloads(context, settings.clusters) as typeof this.workloads;
+        this.redirectUris = createPeople(context, settings, parsed.oidc?.clientSecret);
+        // Only the record is protected: `destroy` cannot delete what it depends on, but the program can remove a role.
+        context.chain.finish(this.recordAccess.bind(this), {});
+        this.namespace = pulumi.output(context.namespace);
+        // The gate keeps the program running until the policies have been looked up.
+        const afterLookups = createInputGate(context.reportPolicies());
+        this.registerOutputs({ ...this.collectOutputs(), namespace: afterLookups(this.namespace) });
+    }
+
+    /** Starts the check of who gains and loses access. Returns the context with which the children wait for it. */
+    private checkSignIn(
+        args: Settings<VaultAccessArgs, typeof accessSchema>,
+        settings: AccessSettings,
+        dependsOn: pulumi.ResourceOptions["dependsOn"],
+    ) {
+        const { people, clusters } = settings;
+        const context = this.createChildContext(args);
+        const { kind, name, guard } = context;
+        const findNames = watchPolicies(context, settings, dependsOn);
         let unknown: readonly string[] = [];
         const reader = new VaultReader(this);
         const namespace = lookUpNamespace(this, reader, readLastUpdate(this)).path;
-        const takeover = assertMountsKept(deployed, clusters).then(() =>
-            deployed.guard(() => planTakeover(deployed, reader, settings, parsed.adopt ?? false)),
+        const takeover = assertMountsKept(context, clusters).then(() =>
+            guard(() => planTakeover(context, reader, settings, args.adopt ?? false)),
         );
-        const passed = this.startAccessCheck(deployed, {
-            args: parsed,
+        const passed = this.startAccessCheck(context, {
+            args,
             // The advice for a renamed label is better than the refusal of the lock-out that it would cause.
             inputs: { settings, namespace, removals: takeover.then(({ removals }) => removals) },
             listPeople: listAdministratorGroups,
             listSettings: (stored) => (read) =>
-                listSignInSettings(read, stored, settings, parsed.oidc?.clientSecret, reader.objects),
+                listSignInSettings(read, stored, settings, args.oidc?.clientSecret, reader.objects),
             listOpenings: (change) => [...listOpenings(change), findLostMfa(settings, change.deployed)],
             findWarning: (gate) => {
                 const open = findOpenSubjects(gate);
@@ -115,54 +131,31 @@ export class VaultAccess<Workloads extends WorkloadsByLabel = WorkloadsByLabel> 
                 const own = recorded ?? (lastRecorded ? readDeployedGates(name, children, lastRecorded) : []);
                 const found = describeGates(name, (await takeover).found, await namespace);
                 const gates = mergeGates(own, subtractGates(found, own));
-                const renamed = await followRenamedPolicies(
-                    findNames,
-                    people ? alignPeople(gates, people) : gates,
-                    planned,
-                );
+                const aligned = people ? alignPeople(gates, people) : gates;
+                const renamed = await followRenamedPolicies(findNames, aligned, planned);
                 ({ unknown } = renamed);
                 return renamed.gates;
             },
             // The cast is safe: a promise is never unknown.
             listRemovals: ({ removals }) => removals as Removal[],
         });
-        const compareEdits = watchPolicyEdits(deployed, settings, opts?.dependsOn);
-        reportGains(deployed, { findGains: () => passed.then(compareEdits, () => ({})) });
-        const explained = passed.then(() => explainPrerequisites(deployed, reader, settings));
-        // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(explained, opts?.dependsOn));
-        const context: AccessContext = {
-            ...deployed,
-            chain,
-            takeover,
-            owner: resolveUrn(this.urn),
-            whenValid: createInputGate(passed),
+        const compareEdits = watchPolicyEdits(context, settings, dependsOn);
+        reportGains(context, { findGains: () => passed.then(compareEdits, () => ({})) });
+        const explained = passed.then(() => explainPrerequisites(context, reader, settings));
+        const chain = new ResourceChain(this, waitForCheck(explained, dependsOn));
+        const reportPolicies = async (): Promise<void> => {
+            await passed;
+            report({ title: nameComponent(kind, name), unknown }, this);
+            await warnOfMissingPolicies(this, findNames, settings);
         };
-        const workloads = clusters.map(
-            (cluster) => [cluster.label, createWorkloads(context, cluster, namespace)] as const,
-        );
-        // The cast is safe: the keys are the labels and the roles of `args.workloads`.
-        this.workloads = Object.fromEntries(workloads) as typeof this.workloads;
-        // This does not wait for the check, so that a program can create the client from it.
-        this.redirectUris = pulumi
-            .output(address)
-            .apply((url) => (people ? listRedirectUris(url, people.mount) : []));
-        if (people && parsed.oidc) createPeople(context, people, parsed.oidc.clientSecret, this.redirectUris);
-        // The record is the chain's last link, so it is only written once every other child has succeeded.
-        // Only it is protected: `destroy` cannot delete what it depends on, but the program can remove a role.
-        chain.add(({ dependsOn }) =>
-            this.recordAccess({ after: [dependsOn].filter((last) => pulumi.Resource.isInstance(last)) }),
-        );
-        this.namespace = pulumi.output(namespace);
-        this.registerOutputs({
-            ...this.collectOutputs(),
-            // Waiting here keeps the program running until the policies have been looked up.
-            namespace: passed
-                .then(() => {
-                    report({ title: nameComponent(deployed.kind, name), unknown }, this);
-                    return warnOfMissingPolicies(this, findNames, settings);
-                })
-                .then(() => this.namespace),
-        });
+        const [owner, whenValid] = [resolveUrn(this.urn), createInputGate(passed)];
+        return { ...context, chain, takeover, namespace, owner, whenValid, reportPolicies };
     }
+}
+
+function warnAboutSettings(component: pulumi.Resource, { people, clusters }: AccessSettings): void {
+    for (const cluster of clusters) warnOfFixedKeys(cluster, component);
+    warnAboutBundle(component, "oidc.caBundle", people?.caBundle);
+    for (const { label, caBundle, publicKeys } of clusters)
+        if (publicKeys === undefined) warnAboutBundle(component, `workloads["${label}"].caBundle`, caBundle);
 }

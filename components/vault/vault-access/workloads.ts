@@ -42,11 +42,11 @@ export type DeclaredWorkloads<Workloads extends WorkloadsByLabel> = {
     };
 };
 
-export function createWorkloads(
-    context: AccessContext,
-    cluster: ClusterSettings,
-    namespacePath: Promise<string>,
-): WorkloadsAccess {
+export function createWorkloads(context: AccessContext, clusters: readonly ClusterSettings[]) {
+    return Object.fromEntries(clusters.map((cluster) => [cluster.label, createCluster(context, cluster)]));
+}
+
+function createCluster(context: AccessContext, cluster: ClusterSettings): WorkloadsAccess {
     const { mount, issuer, caBundle, publicKeys, roles } = cluster;
     const config = context.whenValid({ issuer, caBundle, publicKeys });
     const keySource =
@@ -63,22 +63,16 @@ export function createWorkloads(
         config: { bound_issuer: issuer, ...keySource },
     });
     const discoveryUrl = pulumi.output(publicKeys === undefined ? issuer : undefined);
-    const vaultNamespace = pulumi.output(namespacePath.then((path) => path || undefined));
+    const vaultNamespace = pulumi.output(context.namespace.then((path) => path || undefined));
     const entries = roles.map((settings): [string, WorkloadRoleAccess] => {
-        const role = createRole(context, mount, settings);
-        const audience = pulumi.output(settings.audience);
-        return [
-            settings.role,
-            { mount, role, audience, ...selectExactNames(settings), vaultNamespace, discoveryUrl },
-        ];
+        const [role, audience] = [createRole(context, mount, settings), pulumi.output(settings.audience)];
+        const names = selectExactNames(settings);
+        return [settings.role, { mount, role, audience, ...names, vaultNamespace, discoveryUrl }];
     });
     return { mount, roles: Object.fromEntries(entries) };
 }
 
-function selectExactNames({
-    namespace,
-    serviceAccount,
-}: RoleSettings): Pick<RoleSettings, "namespace" | "serviceAccount"> {
+function selectExactNames({ namespace, serviceAccount }: RoleSettings) {
     return {
         ...(namespace?.includes("*") === false && { namespace }),
         ...(serviceAccount?.includes("*") === false && { serviceAccount }),

@@ -1,5 +1,5 @@
 /** Chooses the snapshots' folder, and the name under which the jobs save. Two stacks get different ones (docs/adr/0010). */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { canRunProviders } from "../../../provider/engine/classes/engine";
@@ -49,6 +49,6 @@ function buildDefaultName(name: string): string {
     const full = `${name}-${pulumi.getProject()}-${pulumi.getStack()}`;
     const valid = full.replace(/[^\w.-]|^[_.-]+/g, "");
     if (valid === full && full.length <= MAX_CLUSTER_NAME_LENGTH) return full;
-    const digest = createHash("sha256").update(full).digest("hex").slice(0, DIGEST_LENGTH);
+    const digest = hash("sha256", full).slice(0, DIGEST_LENGTH);
     return `${valid.slice(0, MAX_CLUSTER_NAME_LENGTH - DIGEST_LENGTH)}${digest}`;
 }

@@ -38,8 +38,13 @@ import { authSchema, createAccountRule, createSharedAccountRule } from "./jobs/a
 import { drillSchema } from "./jobs/drill-schema";
 import { podIdentityRule, podSchema } from "./jobs/pod-schema";
 import { checkAlertAge, PRUNE_TIMEOUT_MS, scheduleField, timeoutField } from "./schedules";
-import { bucketNameField, daysField, keepLastField, objectLockSchema } from "./storage/bucket-fields";
-import { MAX_BUCKET_NAME_WITH_DRILL } from "./storage/identity";
+import {
+    bucketNameField,
+    daysField,
+    keepLastField,
+    objectLockSchema,
+    MAX_BUCKET_NAME_WITH_DRILL,
+} from "./storage/bucket-fields";
 import { spellArgument } from "../../../provider/shared/text/naming";
 
 export type ParsedBackupArgs = Settings<VaultBackupArgs, typeof createBackupSchema>;

@@ -2,6 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { parseDuration } from "../../../provider/shared/duration";
 import { getSnapshotFolder } from "../../../provider/vault/snapshot/names";
+import type { ComponentContext, DeployedContext } from "../../shared/children/context";
+import type { InputGate } from "../../shared/pulumi/guard";
 import { deriveCopyName } from "./copy/schema";
 import type { BackupFolder } from "./folder";
 import { resolveSaveAccount } from "./jobs/auth-schema";
@@ -11,6 +13,14 @@ import type { ParsedBackupArgs } from "./schema";
 export type BackupSettings = ReturnType<typeof resolveBackupSettings>;
 export type DrillSettings = NonNullable<BackupSettings["drill"]>;
 export type CopySettings = NonNullable<BackupSettings["copy"]>;
+
+export interface BackupContext extends ComponentContext, DeployedContext {
+    readonly parent: pulumi.ComponentResource;
+    readonly args: ParsedBackupArgs;
+    readonly settings: BackupSettings;
+    /** Delays an input until the checks have passed. */
+    readonly gate: InputGate;
+}
 
 const COMMON_KEYS = [
     "name",

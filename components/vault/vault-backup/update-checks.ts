@@ -10,6 +10,7 @@ import type { ParsedBackupArgs } from "./schema";
 import type { CopySettings } from "./settings";
 import { findSecretName } from "./jobs/auth";
 import { spellArgument } from "../../../provider/shared/text/naming";
+import { findOutputs } from "../../shared/state/find-deployment";
 
 export async function checkAgainstDeployed(
     deployed: DeployedContext,
@@ -47,8 +48,7 @@ async function refuseDroppedBucket(deployed: DeployedContext, args: ParsedBackup
 /** Refuses another region for the deployed copy. Its replacement would fail halfway, since bucket names are global. */
 async function refuseMovedCopy(deployed: DeployedContext, copy: CopySettings | undefined): Promise<void> {
     if (copy === undefined) return;
-    const { bucket, region } =
-        (await deployed.readChildren()).find(({ suffix }) => suffix === "copy-bucket")?.outputs ?? {};
+    const { bucket, region } = findOutputs(await deployed.readChildren(), "copy-bucket") ?? {};
     const planned = await valueIfKnown(pulumi.output(copy.bucketName));
     if (planned === undefined || bucket !== planned || typeof region !== "string" || region === copy.region)
         return;
@@ -68,8 +68,7 @@ async function refuseOwnedSecrets(deployed: DeployedContext, args: ParsedBackupA
     ];
     for (const { property, child, secretName } of logins) {
         if (secretName === undefined) continue;
-        const children = await deployed.readChildren();
-        const metadata = children.find(({ suffix }) => suffix === child)?.outputs.metadata;
+        const metadata = findOutputs(await deployed.readChildren(), child)?.metadata;
         if (!isObject(metadata) || metadata.namespace !== args.namespace) continue;
         if (metadata.name !== (await valueIfKnown(pulumi.output(secretName)))) continue;
         const reason =

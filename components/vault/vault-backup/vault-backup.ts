@@ -2,11 +2,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import { compareWithChildren, refuseSwaps, reportGains } from "../../shared/access/gains";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
-import { withPolicyCheck } from "../../shared/aws/adopted-policies";
-import { withImports, type FindId } from "../../shared/aws/adoption";
+import { prepareImports } from "../../shared/aws/adoption";
 import { createInputGate } from "../../shared/pulumi/guard";
 import { isObject } from "../../shared/arguments/type-guards";
-import { warn } from "../../shared/pulumi/warn";
 import { inheritNamespace } from "../namespaces";
 import { createAwsBackup } from "./aws-backup";
 import { chooseFolder } from "./folder";
@@ -14,13 +12,14 @@ import { compareBackup, listCaBundles } from "./gains";
 import { createBackupIdFinder, refuseRetainedCopy } from "./storage/adoption";
 import type { VaultBackupArgs } from "./args";
 import { checkAgainstDeployed } from "./update-checks";
-import { drillRoleName } from "./storage/identity";
-import { createBackupSchema } from "./schema";
+import { createBackupSchema, type ParsedBackupArgs } from "./schema";
 import { resolveBackupSettings } from "./settings";
 import { loadSnapshotProgram } from "./jobs/program";
 import { Workloads } from "./jobs/workloads";
 import { Component } from "../../shared/component";
-import { warnAboutBackup, NAMESPACE_WARNING } from "./warnings";
+import type { Context } from "../../shared/children/context";
+import { warnAboutBackup } from "./warnings";
+import { drillRoleName } from "./storage/bucket-fields";
 
 /**
  * Saves verified snapshots of Vault or OpenBao to an S3 bucket. One CronJob saves snapshots, and another deletes all
@@ -79,53 +78,19 @@ export class VaultBackup extends Component {
 
     /** @throws PortcullisError `InvalidInput`, which lists every problem with the arguments and its remedy */
     constructor(name: string, args: VaultBackupArgs, opts?: pulumi.ComponentResourceOptions) {
-        // With `adopt`, existing resources are imported, and `findId` looks up their ids. The lookup needs `this`,
-        // which exists only after `super` has received the options, so `findId` is assigned later.
-        let findId: FindId | undefined = undefined;
-        const shouldAdopt = isObject(args) && args.adopt === true;
-        const options = shouldAdopt ? withImports(opts, async (child) => findId?.(child)) : opts;
-        super({ type: "portcullis:index:VaultBackup" }, name, options);
+        const imports = prepareImports(opts, isObject(args) && args.adopt === true);
+        super({ type: "portcullis:index:VaultBackup" }, name, imports.options);
         const parsed = this.parseArgs(args, createBackupSchema(name, new Date(), args));
-        warnAboutBackup(this, parsed);
-        inheritNamespace([args.auth])?.apply((namespace) => {
-            if (namespace !== undefined) warn(`auth: ${NAMESPACE_WARNING}`, this);
-        });
-        const isOnAws = parsed.existingBucket === undefined;
-        const context = this.createChildContext(parsed);
-        const folder = pulumi.output(chooseFolder(context, parsed));
-        const settings = resolveBackupSettings(
-            name,
-            parsed,
-            folder,
-            inheritNamespace([args.auth, args.drill?.auth]),
-        );
-        const caBundles = compareWithChildren(context, listCaBundles(parsed));
-        const swaps = refuseSwaps(context, caBundles, parsed.allowLockout, parsed.adopt);
-        // The resource inputs that are wrapped in `gate` resolve only after all checks have passed.
-        const gate = createInputGate(
-            Promise.all([resolvePlanned(parsed), swaps])
-                .then(() => checkAgainstDeployed(context, parsed, settings.copy))
-                .then(() => context.guard(() => refuseRetainedCopy(context, parsed, settings))),
-        );
-        const lookUpId = withPolicyCheck(
-            context,
-            createBackupIdFinder(context, settings),
-            parsed.allowLockout,
-        );
-        findId = (child) => context.guard(() => lookUpId(child));
-        const workloads = new Workloads(context, parsed, settings, gate, loadSnapshotProgram());
-        const onAws = isOnAws ? createAwsBackup(context, parsed, settings, gate, workloads) : undefined;
-        if (!isOnAws) {
-            const prerequisites = workloads.createPrerequisites();
-            workloads.createSaveJob(prerequisites);
-            workloads.createPruneJob(prerequisites);
-        }
+        warnAboutBackup(this, parsed, args.auth);
+        const context = checkChanges(this.createChildContext(parsed), parsed, args);
+        const { settings, folder } = context;
+        imports.findWith(createBackupIdFinder(context));
+        const workloads = new Workloads(context, parsed, settings, context.gate, loadSnapshotProgram());
+        const onAws = parsed.existingBucket === undefined ? createAwsBackup(context, workloads) : undefined;
+        if (onAws === undefined) workloads.createJobsForExistingBucket();
         workloads.createAlerts();
-        reportGains(
-            context,
-            caBundles,
-            compareWithChildren(context, compareBackup(parsed, settings, onAws?.roles ?? {})),
-        );
+        const gains = compareWithChildren(context, compareBackup(parsed, settings, onAws?.roles ?? {}));
+        reportGains(context, context.caBundles, gains);
 
         // Programs rely on the type of the next four ARNs, so they are empty rather than undefined.
         const none = pulumi.output("");
@@ -141,12 +106,27 @@ export class VaultBackup extends Component {
         this.copyKmsKeyArn = pulumi.output(onAws?.copy?.kmsKeyArn);
         this.copyRoleArn = pulumi.output(onAws?.roles.copy?.role.arn);
         // `status` takes stored outputs for a finished deployment, and without AWS none would wait for a resource.
-        const jobs = pulumi.all(workloads.finalResources.map(({ urn }) => urn));
         this.registerOutputs({
             ...this.collectOutputs(),
-            bucketName: isOnAws ? this.bucketName : jobs.apply(() => settings.bucketName),
-            clusterName: jobs.apply(() => this.clusterName),
-            savedBy: jobs.apply(() => this.savedBy),
+            bucketName: onAws ? this.bucketName : workloads.afterJobs(this.bucketName),
+            clusterName: workloads.afterJobs(this.clusterName),
+            savedBy: workloads.afterJobs(this.savedBy),
         });
     }
+}
+
+/**
+ * Starts the checks. Returns the context whose `gate` delays an input until they have passed.
+ * @param given the arguments as the program gave them
+ */
+function checkChanges(context: Context, args: ParsedBackupArgs, given: VaultBackupArgs) {
+    const folder = pulumi.output(chooseFolder(context, args));
+    const rolesNamespace = inheritNamespace([given.auth, given.drill?.auth]);
+    const settings = resolveBackupSettings(context.name, args, folder, rolesNamespace);
+    const caBundles = compareWithChildren(context, listCaBundles(args));
+    const swaps = refuseSwaps(context, caBundles, args.allowLockout, args.adopt);
+    const passed = Promise.all([resolvePlanned(args), swaps])
+        .then(() => checkAgainstDeployed(context, args, settings.copy))
+        .then(() => context.guard(() => refuseRetainedCopy(context, args, settings)));
+    return { ...context, args, settings, folder, caBundles, gate: createInputGate(passed) };
 }

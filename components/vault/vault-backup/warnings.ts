@@ -6,8 +6,10 @@ import { locatePage } from "../../../provider/shared/manual";
 import { parseKmsKeyRegion } from "./jobs/drill-schema";
 import type { ParsedBackupArgs } from "./schema";
 import { spellArgument } from "../../../provider/shared/text/naming";
+import { inheritNamespace } from "../namespaces";
 
-export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupArgs): void {
+/** @param auth as the program gave it */
+export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupArgs, auth: object): void {
     const { copyTo, drill, region } = args;
     const check = (
         property: string,
@@ -26,12 +28,15 @@ export function warnAboutBackup(component: pulumi.Resource, args: ParsedBackupAr
             ? `A copy in the same region and account would be lost with the snapshots. Give another region, or the ${spellArgument("bucketName")} and ${spellArgument("kmsKeyArn")} of a bucket in another account.`
             : undefined,
     );
-    if (drill?.source !== "copy" || copyTo === undefined || copyTo.region === region) return;
-    check("drill.seal.kmsKeyArn", drill.seal.kmsKeyArn, (arn) =>
-        parseKmsKeyRegion(arn) === region
-            ? `With a key in ${region}, the drill does not prove that the copy can be restored while that region is down. Give a replica, such as ${spellArgument(`cluster.kmsReplicaArns["${copyTo.region}"]`)}, or remove ${spellArgument("drill.source")}.`
-            : undefined,
-    );
+    if (drill?.source === "copy" && copyTo !== undefined && copyTo.region !== region)
+        check("drill.seal.kmsKeyArn", drill.seal.kmsKeyArn, (arn) =>
+            parseKmsKeyRegion(arn) === region
+                ? `With a key in ${region}, the drill does not prove that the copy can be restored while that region is down. Give a replica, such as ${spellArgument(`cluster.kmsReplicaArns["${copyTo.region}"]`)}, or remove ${spellArgument("drill.source")}.`
+                : undefined,
+        );
+    inheritNamespace([auth])?.apply((namespace) => {
+        if (namespace !== undefined) warn(`auth: ${NAMESPACE_WARNING}`, component);
+    });
 }
 
-export const NAMESPACE_WARNING = `Every save will fail: this role is in a Vault namespace, and only a role of the root namespace can take snapshots. Create it there, or at HCP use that service's own snapshots: see "Namespaces" in ${locatePage("docs/reference/commands/snapshot.md")}.`;
+const NAMESPACE_WARNING = `Every save will fail: this role is in a Vault namespace, and only a role of the root namespace can take snapshots. Create it there, or at HCP use that service's own snapshots: see "Namespaces" in ${locatePage("docs/reference/commands/snapshot.md")}.`;

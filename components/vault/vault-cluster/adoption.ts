@@ -6,7 +6,7 @@ import { parseKmsKeyId, ignoreNotFound, type FindId } from "../../shared/aws/ado
 import { resolvePlanned } from "../../shared/arguments/planned-values";
 import { isObject } from "../../shared/arguments/type-guards";
 import { valueIfKnown } from "../../shared/arguments/plain-values";
-import type { ClusterSettings } from "./schema";
+import { withPolicyCheck } from "../../shared/aws/adopted-policies";
 import { aws } from "./aws";
 import { readBalancer, type DeployedGroup } from "./aws-lookups";
 import type { ExistingCluster } from "./existing-cluster";
@@ -29,17 +29,17 @@ interface DeployedResources {
  */
 export function createIdFinder(
     context: ClusterContext,
-    { adopt, adoptKeyArn }: ClusterSettings,
     existing: Promise<ExistingCluster>,
     role: Role,
 ): FindId {
+    const { adopt, adoptKeyArn, allowLockout } = context.args;
     const { name, parent, guard, readChildren } = context;
     let lookup: Promise<DeployedResources | undefined> | undefined;
-    return async (child) => {
+    const findId: FindId = async (child) => {
         if (!child.name.startsWith(`${name}-`)) return undefined;
         const suffix = child.name.slice(name.length + 1);
         if (suffix === "key" && adoptKeyArn !== undefined) {
-            await guard(() => verifyAdoptedKey({ name, parent }, adoptKeyArn));
+            await guard(() => verifyAdoptedKey(context, adoptKeyArn));
             return parseKmsKeyId(adoptKeyArn);
         }
         const runningKeyArn = async () => (adopt ? (await existing).group?.settings?.kmsKeyArn : undefined);
@@ -67,6 +67,8 @@ export function createIdFinder(
             return findRolePolicy(role, suffix);
         return resources.ids[suffix];
     };
+    // The nodes of a rebuilt cluster have a new role.
+    return withPolicyCheck(context, findId, allowLockout, "SealOfTheNodes");
 }
 
 async function findResources(parent: pulumi.Resource, nodeGroup: DeployedGroup): Promise<DeployedResources> {

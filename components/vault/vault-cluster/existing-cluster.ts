@@ -11,7 +11,7 @@ import type { PlannedSettings } from "./node/settings";
 import { readGroup, partitionInstances, type DeployedGroup, type Filters } from "./aws-lookups";
 import type { ClusterContext } from "./context";
 import type { ClusterRecord, ClusterHistory } from "./upgrade/record";
-import { getServerVersion, parseReleaseLine } from "../../../provider/vault/nodes/release-lines";
+import { getServerVersion, parseReleaseLine, isOlderThan } from "../../../provider/vault/nodes/release-lines";
 import { VERSION_TAG } from "./upgrade/rollout";
 
 /** The cluster before this deployment: its Auto Scaling group, and what the stack's state records about it. */
@@ -22,16 +22,17 @@ export interface ExistingCluster {
 
 /** @throws PortcullisError `InvalidInput` that lists every refused change */
 export async function inspectCluster(
-    { name, cluster, record }: { name: string; cluster: pulumi.ComponentResource; record: ClusterRecord },
-    settings: PlannedSettings,
-    adopt: boolean,
+    context: ClusterContext,
+    record: ClusterRecord,
 ): Promise<ExistingCluster> {
+    const { name, parent: cluster, args } = context;
+    const { settings } = context.plan;
     const [group, history] = await Promise.all([
         canRunProviders() ? readGroup(cluster, settings.clusterName) : undefined,
         record.readHistory(cluster, settings.clusterName),
     ]);
     const existing = { group, history };
-    const failures = [...checkOwner(existing, adopt), ...checkProduct(existing, settings)];
+    const failures = [...checkOwner(existing, args.adopt), ...checkProduct(existing, settings)];
     if (failures.length === 0 && group !== undefined)
         failures.push(...(await checkDowngrade(cluster, group, settings)));
     throwIfFailures("VaultCluster", name, failures);
@@ -66,7 +67,7 @@ async function checkDowngrade(
 ): Promise<readonly CheckFailure[]> {
     const version = getServerVersion(binary);
     if (!rolling || version === undefined || !(await areAllNewer(parent, group, version))) return [];
-    const reason = `All nodes of "${group.name}" run a newer release line than ${version}. The older version may be unable to read their data. Declare the version that the nodes run. To downgrade anyway, set ${nameArgument("upgrades.rolling", "false")} as well, and rebuild the cluster from a snapshot of ${getReleaseLine(version)}.`;
+    const reason = `All nodes of "${group.name}" run a newer release line than ${version}. The older version may be unable to read their data. Declare the version that the nodes run. To downgrade anyway, set ${nameArgument("upgrades.rolling", "false")} as well, and rebuild the cluster from a snapshot of ${parseReleaseLine(version).join(".")}.`;
     return [{ property: "binary", reason }];
 }
 
@@ -82,8 +83,9 @@ async function areAllNewer(parent: pulumi.Resource, group: DeployedGroup, versio
     if (await allMatch({ [versionFilter]: ["*"] })) return true;
     // Nodes launched by version 0.2.0 of this package have no version tag. If all nodes were launched from the newest
     // launch template version, that template tells their server version.
-    const templateServerVersion = group.settings && getServerVersion(group.settings.binary);
-    if (templateServerVersion === undefined || !isNewerLine(templateServerVersion, version)) return false;
+    const deployed = group.settings && getServerVersion(group.settings.binary);
+    if (deployed === undefined || !isOlderThan(parseReleaseLine(version), parseReleaseLine(deployed)))
+        return false;
     return allMatch({ "tag:aws:ec2launchtemplate:version": [String(group.template?.latestVersion)] });
 }
 
@@ -94,14 +96,6 @@ function buildPatternsUpTo(version: string): readonly string[] {
         ...Array.from({ length: major }, (_, index) => `${index}.*`),
         ...Array.from({ length: minor + 1 }, (_, index) => `${major}.${index}.*`),
     ];
-}
-
-function isNewerLine(version: string, other: string): boolean {
-    return getReleaseLine(version).localeCompare(getReleaseLine(other), "en", { numeric: true }) > 0;
-}
-
-function getReleaseLine(version: string): string {
-    return parseReleaseLine(version).join(".");
 }
 
 /** Returns the declared KMS key's ARN if that key seals the existing nodes. `guard` reports errors to Pulumi. */

@@ -69,13 +69,9 @@ const UNFINISHED_NOTE =
     " If this deployment is still creating the network, the next preview checks it again.";
 
 /** Resolves once the check has passed. */
-export async function checkReachability(
-    context: ClusterContext,
-    args: ClusterSettings,
-    placement: Placement,
-): Promise<void> {
+export async function checkReachability(context: ClusterContext, placement: Placement): Promise<void> {
     if (!canRunProviders()) return;
-    const { name, parent, guard } = context;
+    const { name, args, parent, guard } = context;
     const [subnets, vpcId, cidrs, sources, children] = await Promise.all([
         valueIfKnown(placement.subnets),
         valueIfKnown(placement.vpcId),
@@ -100,7 +96,7 @@ export async function checkReachability(
             isEgressLimited,
         });
         const deployed = readDeployedWayOut(children);
-        const isUnfinished = deployed === undefined && (await isNetworkDeclared(parent, args));
+        const isUnfinished = deployed === undefined && (await isNetworkDeclared(context));
         const unchanged = deployed && coversAllRanges(egress, deployed.egress) ? deployed.destinations : [];
         const startsLog = destinations.includes(LOG_SERVICE) && !unchanged.includes(LOG_SERVICE);
         const lacksLog = startsLog && lacksPath(egress, "logs", network);
@@ -192,11 +188,8 @@ function readDeployedWayOut(children: readonly DeployedChild[]): WayOut | undefi
 }
 
 /** Returns whether the program declares the subnets or an endpoint. Lookups may then come before the rest exists. */
-async function isNetworkDeclared(
-    parent: pulumi.Resource,
-    { subnets, subnetIds }: ClusterSettings,
-): Promise<boolean> {
-    const sources = await findDependencies([subnets, subnetIds]);
+async function isNetworkDeclared({ parent, args }: ClusterContext): Promise<boolean> {
+    const sources = await findDependencies([args.subnets, args.subnetIds]);
     return (
         sources.some((source) => !(source instanceof pulumi.StackReference)) ||
         listDeclared(parent, "aws:ec2/vpcEndpoint:VpcEndpoint").length > 0

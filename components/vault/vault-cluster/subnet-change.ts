@@ -5,8 +5,7 @@ import { aws } from "./aws";
 import { withPermissionHint, readBalancer } from "./aws-lookups";
 import type { ExistingCluster } from "./existing-cluster";
 import type { ClusterContext } from "./context";
-import type { SubnetProperty } from "./placement";
-import type { Subnet } from "./subnets";
+import { getSubnetProperty, type Subnet } from "./subnets";
 import { quoteArgument } from "../../../provider/shared/text/naming";
 
 /**
@@ -15,20 +14,16 @@ import { quoteArgument } from "../../../provider/shared/text/naming";
  */
 export function verifySubnets(
     context: ClusterContext,
-    property: SubnetProperty,
     existing: pulumi.Output<ExistingCluster>,
     subnets: pulumi.Output<Subnet[]>,
 ): pulumi.Output<string[]> {
     return pulumi
         .all([existing, subnets])
-        .apply(([{ group: autoScalingGroup }, desiredSubnets]) =>
-            context.guard(() => checkSubnets(context, property, autoScalingGroup, desiredSubnets)),
-        );
+        .apply(([{ group }, desired]) => context.guard(() => checkSubnets(context, group, desired)));
 }
 
 async function checkSubnets(
-    { name, parent, protection }: ClusterContext,
-    property: SubnetProperty,
+    { name, args, parent, protection }: ClusterContext,
     autoScalingGroup: ExistingCluster["group"],
     desiredSubnets: readonly Subnet[],
 ): Promise<string[]> {
@@ -49,7 +44,7 @@ async function checkSubnets(
         }),
     );
     const reason = describeRemedies(balancer.arn, currentSubnets, desiredSubnets, wouldReplace);
-    throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
+    throw invalidArgsError("VaultCluster", name, [{ property: getSubnetProperty(args), reason }]);
 }
 
 /**

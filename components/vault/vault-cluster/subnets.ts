@@ -21,20 +21,17 @@ export interface Placement {
     readonly vpcId: pulumi.Output<string>;
 }
 
-type SubnetChoice = Pick<VaultClusterArgs, "subnets" | "subnetIds">;
-
 /** Returns the argument in which the program lists its subnets. */
-export function getSubnetProperty({ subnets }: SubnetChoice): SubnetProperty {
+export function getSubnetProperty({ subnets }: Pick<VaultClusterArgs, "subnets">): SubnetProperty {
     return subnets === undefined ? "subnetIds" : "subnets";
 }
 
 /** Returns the subnets with their zones, and their VPC. What the program states is not looked up. */
 export function resolvePlacement(
     context: ClusterContext,
-    args: VaultClusterArgs,
     existing: pulumi.Output<ExistingCluster>,
 ): Placement {
-    const { name, guard } = context;
+    const { name, args, guard } = context;
     const { subnets, subnetIds, vpcId } = args;
     const property = getSubnetProperty(args);
     const listed: pulumi.Output<(string | Subnet)[]> =
@@ -45,7 +42,7 @@ export function resolvePlacement(
             const results = await Promise.all(
                 declared.map(async (subnet) =>
                     typeof subnet === "string" || vpcId === undefined
-                        ? readSubnet(context, property, subnet, declaredVpcId)
+                        ? readSubnet(context, subnet, declaredVpcId)
                         : subnet,
                 ),
             );
@@ -59,15 +56,14 @@ export function resolvePlacement(
         subnets: checked,
         vpcId:
             vpcId === undefined
-                ? findVpcId(context, property, checked, existing)
+                ? findVpcId(context, checked, existing)
                 : existing.apply(() => pulumi.output(vpcId)),
     };
 }
 
 /** Looks up a subnet. Returns undefined in a preview in which the provider's configuration is unknown. */
 async function readSubnet(
-    { name, parent }: ClusterContext,
-    property: SubnetProperty,
+    { name, args, parent }: ClusterContext,
     subnet: string | Subnet,
     declaredVpcId?: string,
 ): Promise<FoundSubnet | undefined> {
@@ -84,7 +80,7 @@ async function readSubnet(
             .flatMap((part) => (part === undefined ? [] : ` in ${part}`))
             .join("");
         const reason = `The AWS provider's account and region have no subnet ${id}${place}. Correct the program, or set \`aws:region\` to the subnet's region.`;
-        throw invalidArgsError("VaultCluster", name, [{ property, reason }]);
+        throw invalidArgsError("VaultCluster", name, [{ property: getSubnetProperty(args), reason }]);
     }
     const { availabilityZone, vpcId } = result;
     return availabilityZone === undefined || vpcId === undefined
@@ -115,7 +111,6 @@ function validateFoundSubnets(
  */
 function findVpcId(
     context: ClusterContext,
-    property: SubnetProperty,
     subnets: pulumi.Output<FoundSubnet[]>,
     existing: pulumi.Output<ExistingCluster>,
 ): pulumi.Output<string> {
@@ -125,7 +120,7 @@ function findVpcId(
         .apply(async ({ group }) => {
             const deployedId = group?.subnetIds[0];
             if (deployedId === undefined || (await valueIfKnown(vpcId)) !== undefined) return vpcId;
-            const deployed = await context.guard(() => readSubnet(context, property, deployedId));
+            const deployed = await context.guard(() => readSubnet(context, deployedId));
             return pulumi.output(deployed?.vpcId ?? vpcId);
         })
         .apply((id) => id);

@@ -13,12 +13,10 @@ import { planCluster } from "./plan";
 import type { ClusterInitialization } from "./initialization";
 import { createNetwork } from "./resources/network";
 import { recordImages } from "./node/image-record";
-import { PORTS } from "./node/settings";
 import { listDownloadWarnings } from "./node/download-names";
 import { listVersionWarnings } from "./upgrade/server-versions";
 import type { AccessDeclaration } from "../../shared/access/declaration";
-import { withPolicyCheck } from "../../shared/aws/adopted-policies";
-import { withImports, type FindId } from "../../shared/aws/adoption";
+import { prepareImports } from "../../shared/aws/adoption";
 import { isObject } from "../../shared/arguments/type-guards";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createClusterSchema, type ClusterSettings } from "./schema";
@@ -29,6 +27,7 @@ import { GateComponent } from "../../shared/gate-component";
 import { createNodes, createNodeSupport, surveySite } from "./assemble";
 import { warnAboutCertificates } from "../../pki/certificate-warnings";
 import { listTlsWarnings } from "../../../provider/vault/nodes/tls-files";
+import type { ClusterContext } from "./context";
 
 /**
  * A Vault cluster on Raft storage that survives the loss of spot instances at any time. It uses several spot pools in
@@ -79,88 +78,68 @@ export class VaultCluster extends GateComponent {
         opts?: pulumi.ComponentResourceOptions,
         defaultSnapshotFolder?: string,
     ) {
-        // The import option must be passed to `super`, but `findId` needs the nodes' role, so it is assigned later.
-        let findId: FindId | undefined = undefined;
-        const isAdopting = isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined);
-        const options = isAdopting ? withImports(opts, async (child) => findId?.(child)) : opts;
-        super({ type: "portcullis:index:VaultCluster", services: { aws: lookUpInAws } }, name, options);
+        const imports = prepareImports(
+            opts,
+            isObject(args) && (args.adopt === true || args.adoptKeyArn !== undefined),
+        );
+        super(
+            { type: "portcullis:index:VaultCluster", services: { aws: lookUpInAws } },
+            name,
+            imports.options,
+        );
         // TLS files that are outputs are left to `TlsFilesCheck`, so that users' tests with mocks need no real ones.
         const tlsDate = isObject(args) && isPlain(args.tls) ? new Date() : undefined;
         const parsed = this.parseArgs(args, createClusterSchema(name, tlsDate));
         const plan = planCluster(name, parsed);
-        const { product, binary } = plan.settings;
-        for (const warning of [...listVersionWarnings(product, binary), ...listDownloadWarnings(binary)])
-            warn(`VaultCluster: ${warning}`, this);
-        pulumi.all([parsed.tls.certificate, parsed.tls.authorities]).apply(([certificate, authorities]) => {
-            warnAboutCertificates(this, "tls", listTlsWarnings(certificate, authorities, new Date()));
-        });
-        const context = this.createChildContext(parsed);
-
-        const site = surveySite(context, parsed, plan);
-        const passed = this.startAccessCheck(context, {
-            ...declareClients(name, parsed),
-            isPartial: isAdopting,
-        });
-        const securityGroups = createNetwork(
-            context,
-            { ...parsed, vpcId: site.vpcId },
-            plan,
-            this.declareLater.bind(this),
-        );
-        // The nodes get no new files before the check has passed. `tls` may be an output, which cannot be spread.
-        const { certificate, privateKey, authorities } = parsed.tls;
-        const tls = { certificate: createInputGate(passed)(certificate), privateKey, authorities };
-        const support = createNodeSupport(context, { ...parsed, tls }, plan, site);
-        const { role, sealKey, tlsSecret, tlsSecretArn, evidence } = support;
-        const lookUpId = createIdFinder(context, parsed, site.inspection, role);
-        // The nodes of a rebuilt cluster have a new role.
-        findId = withPolicyCheck(context, lookUpId, parsed.allowLockout, "SealOfTheNodes");
-        const settings = { ...parsed, defaultSnapshotFolder };
-        const { balancer, dnsRecords, group, launched, release } = createNodes(context, settings, plan, {
-            ...site,
-            ...support,
-            securityGroups,
-        });
+        const context = { ...this.createChildContext(parsed), args: parsed, plan };
+        warnAboutCluster(context);
+        const site = surveySite(context);
+        const passed = this.startAccessCheck(context, declareClients(name, parsed, imports.isAdopting));
+        const network = createNetwork(context, site.vpcId, this.declareLater.bind(this));
+        const support = createNodeSupport(context, site, createInputGate(passed));
+        imports.findWith(createIdFinder(context, site.inspection, support.role));
+        const nodes = createNodes(context, { ...site, ...support, network }, defaultSnapshotFolder);
         // The record also waits for the nodes, and so does everything that depends on the cluster.
-        this.recordAccess({
-            after: [
-                ...securityGroups.rules,
-                balancer.listener,
-                ...dnsRecords,
-                tlsSecret.version,
-                launched.then(() => []),
-            ],
-        });
+        this.recordAccess({ after: nodes.pathToNodes });
 
-        // A URN resolves once its resource is deployed, and unlike other outputs is known in a preview.
-        this.url = pulumi
-            .all(dnsRecords.map(({ urn }) => urn))
-            .apply(() => launched.then(() => `https://${plan.settings.serverName}:${PORTS.api}`));
+        this.url = nodes.url;
         registerClusterUrl(this.url, this);
-        this.loadBalancerDnsName = balancer.loadBalancer.dnsName;
-        this.autoScalingGroupName = group.name;
-        this.kmsKeyArn = sealKey.arn;
-        this.kmsReplicaArns = sealKey.replicaArns;
-        this.auditLogGroupName = evidence.logGroupName;
-        this.tlsSecretArn = tlsSecretArn;
-        this.nodeRoleArn = role.arn;
-        this.nodeSecurityGroupId = securityGroups.node.id;
-        this.nodeRelease = release;
+        this.loadBalancerDnsName = nodes.balancer.loadBalancer.dnsName;
+        this.autoScalingGroupName = nodes.group.name;
+        this.kmsKeyArn = support.sealKey.arn;
+        this.kmsReplicaArns = support.sealKey.replicaArns;
+        this.auditLogGroupName = support.evidence.logGroupName;
+        this.tlsSecretArn = support.tlsSecretArn;
+        this.nodeRoleArn = support.role.arn;
+        this.nodeSecurityGroupId = network.node.id;
+        this.nodeRelease = nodes.release;
         this.initialization = plan.initialization;
-        this.registerOutputs({
-            ...this.collectOutputs(),
-            ...recordImages(this, parsed, plan.settings, { ...site, release }),
-        });
+        const images = recordImages(this, parsed, plan.settings, { ...site, release: nodes.release });
+        this.registerOutputs({ ...this.collectOutputs(), ...images });
     }
+}
+
+function warnAboutCluster({ parent, args: { tls }, plan }: ClusterContext): void {
+    const { product, binary } = plan.settings;
+    for (const warning of [...listVersionWarnings(product, binary), ...listDownloadWarnings(binary)])
+        warn(`VaultCluster: ${warning}`, parent);
+    pulumi.all([tls.certificate, tls.authorities]).apply(([certificate, authorities]) => {
+        warnAboutCertificates(parent, "tls", listTlsWarnings(certificate, authorities, new Date()));
+    });
 }
 
 type ClientInputs = Required<VaultClusterArgs["clients"]> &
     Record<"certificate" | "authorities", pulumi.Output<string>> & { enableSsm: boolean };
 
-function declareClients(name: string, args: ClusterSettings): AccessDeclaration<ClientInputs> {
+function declareClients(
+    name: string,
+    args: ClusterSettings,
+    isPartial: boolean,
+): AccessDeclaration<ClientInputs> {
     const { clients, tls, enableSsm } = args;
     return {
         args,
+        isPartial,
         inputs: {
             cidrs: clients.cidrs,
             securityGroups: clients.securityGroups,

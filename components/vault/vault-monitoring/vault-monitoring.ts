@@ -8,6 +8,8 @@ import { buildDashboard } from "./dashboard";
 import { listExpiries, parseTime, readNextUpdate, readNotAfter } from "./expiries";
 import { createMonitoringSchema } from "./schema";
 import { Component } from "../../shared/component";
+import type { Settings } from "../../shared/arguments/schema";
+import type { Context } from "../../shared/children/context";
 
 const kubernetes = createKubernetesLoader("VaultMonitoring");
 
@@ -28,59 +30,53 @@ export class VaultMonitoring extends Component {
     constructor(name: string, args: VaultMonitoringArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:VaultMonitoring", readsChildren: false }, name, opts);
         const parsed = this.parseArgs(args, createMonitoringSchema(name));
-        const { namespace, clusterName, selector, nodes, alerts, dashboardLabels } = parsed;
-        const { certificates, revocationLists, secretIds } = parsed;
-        const cluster = { name: clusterName, selector };
-        const ruleGroups = pulumi
-            .output({ nodes, certificates, revocationLists, secretIds })
-            .apply((resolved) => {
-                const expiries = {
-                    certificates: listExpiries(resolved.certificates, readNotAfter),
-                    revocationLists: listExpiries(resolved.revocationLists, readNextUpdate),
-                    secretIds: listExpiries(resolved.secretIds, parseTime),
-                };
-                return addRoutingLabels(
-                    buildClusterAlerts({ ...cluster, nodes: resolved.nodes }, expiries, alerts),
-                    namespace,
-                    alerts,
-                );
-            });
-        const names = Object.keys({ ...certificates, ...revocationLists, ...secretIds });
-        const fluxScanInput = { ...alerts, selector, names };
-        const options = { parent: this.createChildContext(parsed).parent };
-        new (kubernetes("apiextensions/customResource").CustomResource)(
-            `${name}-alerts`,
-            {
-                apiVersion: "monitoring.coreos.com/v1",
-                kind: "PrometheusRule",
-                metadata: buildRuleMetadata({ name: `${name}-cluster`, namespace }, alerts, fluxScanInput),
-                spec: { groups: ruleGroups },
-            },
-            options,
-        );
-        const formatDashboard = (count?: number): string =>
-            JSON.stringify(buildDashboard({ ...cluster, nodes: count }), undefined, 2);
-        this.dashboard = formatDashboard(typeof nodes === "number" ? nodes : undefined);
-        new (kubernetes("core/v1/configMap").ConfigMap)(
-            `${name}-dashboard`,
-            {
-                metadata: {
-                    name: `${name}-dashboard`,
-                    namespace,
-                    ...(Object.keys(dashboardLabels).length > 0 && { labels: dashboardLabels }),
-                    // Keeps Flux from substituting the `${datasource}` variable in the panels.
-                    annotations: NO_SUBSTITUTION,
-                },
-                data: {
-                    [`vault-${clusterName}.json`]:
-                        typeof nodes === "number"
-                            ? this.dashboard
-                            : pulumi.output(nodes).apply(formatDashboard),
-                },
-            },
-            options,
-        );
-        this.rules = ruleGroups.apply((resolved) => JSON.stringify({ groups: resolved }, undefined, 2));
-        this.registerOutputs({ rules: this.rules, dashboard: this.dashboard });
+        const context = this.createChildContext(parsed);
+        this.rules = declareAlerts(context, parsed);
+        this.dashboard = declareDashboard(context, parsed);
+        this.registerOutputs(this.collectOutputs());
     }
+}
+
+type MonitoringSettings = Settings<VaultMonitoringArgs, typeof createMonitoringSchema>;
+
+/** Returns the rules as a rule file. */
+function declareAlerts({ name, parent }: Context, args: MonitoringSettings): pulumi.Output<string> {
+    const { namespace, clusterName, selector, nodes, alerts, certificates, revocationLists, secretIds } =
+        args;
+    const groups = pulumi.output({ nodes, certificates, revocationLists, secretIds }).apply((known) => {
+        const expiries = {
+            certificates: listExpiries(known.certificates, readNotAfter),
+            revocationLists: listExpiries(known.revocationLists, readNextUpdate),
+            secretIds: listExpiries(known.secretIds, parseTime),
+        };
+        const cluster = { name: clusterName, selector, nodes: known.nodes };
+        return addRoutingLabels(buildClusterAlerts(cluster, expiries, alerts), namespace, alerts);
+    });
+    const names = Object.keys({ ...certificates, ...revocationLists, ...secretIds });
+    const fluxScanInput = { ...alerts, selector, names };
+    const metadata = buildRuleMetadata({ name: `${name}-cluster`, namespace }, alerts, fluxScanInput);
+    new (kubernetes("apiextensions/customResource").CustomResource)(
+        `${name}-alerts`,
+        { apiVersion: "monitoring.coreos.com/v1", kind: "PrometheusRule", metadata, spec: { groups } },
+        { parent },
+    );
+    return groups.apply((known) => JSON.stringify({ groups: known }, undefined, 2));
+}
+
+/** Returns the dashboard's JSON, as far as it depends on no output. */
+function declareDashboard({ name, parent }: Context, args: MonitoringSettings): string {
+    const { namespace, clusterName, selector, nodes, dashboardLabels } = args;
+    const format = (count?: number): string =>
+        JSON.stringify(buildDashboard({ name: clusterName, selector, nodes: count }), undefined, 2);
+    const json = typeof nodes === "number" ? format(nodes) : pulumi.output(nodes).apply(format);
+    const metadata = {
+        name: `${name}-dashboard`,
+        namespace,
+        ...(Object.keys(dashboardLabels).length > 0 && { labels: dashboardLabels }),
+        // Keeps Flux from substituting the `${datasource}` variable in the panels.
+        annotations: NO_SUBSTITUTION,
+    };
+    const data = { [`vault-${clusterName}.json`]: json };
+    new (kubernetes("core/v1/configMap").ConfigMap)(`${name}-dashboard`, { metadata, data }, { parent });
+    return typeof json === "string" ? json : format();
 }

@@ -18,30 +18,21 @@ import {
 import type { AppRoleArgs, VaultPkiArgs } from "./args";
 import type { AppRoleAccess } from "./auth/app-role";
 import { DRILL_CIDRS } from "./auth/cidrs";
-import type { ValidatedIssuer } from "./authority/issuer";
-import type { LastUpdate } from "./last-update";
 import type { VaultPkiSettings } from "./settings";
 import type { Expiry } from "../../../provider/shared/access/gate";
 import { APP_ROLE_PROPERTIES, type AppRoleProperty } from "./schema";
+import type { CheckContext } from "./context";
 
 type AppRoleInputs = Record<"certManager" | "snapshot", AppRoleArgs["boundCidrs"]> &
     Record<"namespace", Promise<string>> & { found: Promise<VaultObjects>; isSecret: Promise<boolean> };
 
-interface CheckContext {
-    readonly name: string;
-    /** The Vault provider's namespace. */
-    readonly namespace: Promise<string>;
-    readonly lastUpdate: Promise<LastUpdate>;
-    readonly role: object;
-    readonly found: Promise<VaultObjects>;
-    readonly hasUntrustedRoot: Promise<boolean> | undefined;
-}
-
+/** @param role the inputs of the PKI role */
 export function declareAppRoleAccess(
-    { name, namespace, lastUpdate, role, found, hasUntrustedRoot }: CheckContext,
+    { name, settings, issuer, lastUpdate, namespace: { path: namespace } }: CheckContext,
     args: VaultPkiArgs,
-    settings: VaultPkiSettings,
-    issuer: ValidatedIssuer | undefined,
+    role: object,
+    found: Promise<VaultObjects>,
+    hasUntrustedRoot: Promise<boolean> | undefined,
 ): AccessDeclaration<AppRoleInputs> {
     const expiries = issuer ? listIssuerExpiries(name, issuer, settings) : [];
     const drill = DRILL_CIDRS;

@@ -2,31 +2,34 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { SecretIds } from "../../../provider/vault/secret-ids";
 import type { ResourceChain } from "../../shared/pulumi/chain";
-import type { Guard } from "../../shared/pulumi/guard";
-import type { ReadChildren } from "../../shared/state/find-deployment";
-import type { DeclaredPolicy } from "./auth/policy-list";
+import type { DeployedContext } from "../../shared/children/context";
 import type { LastUpdate } from "./last-update";
 import type { VaultLookups } from "./lookups";
 import type { NamespaceLookup } from "./namespace";
-import type { Takeover } from "./takeover";
+import type { VaultPkiSettings } from "./settings";
+import type { ValidatedIssuer } from "./authority/issuer";
+import type { TakeoverPlan } from "./transforms";
 
-export interface PkiContext {
-    /** Declares resources so that Pulumi creates them one at a time. */
-    readonly chain: ResourceChain;
+/** What the checks before the first write need. */
+export interface CheckContext extends DeployedContext {
+    readonly parent: pulumi.ComponentResource;
+    readonly settings: VaultPkiSettings;
+    /** The issuer in `signed`. */
+    readonly issuer: ValidatedIssuer | undefined;
     readonly lookups: VaultLookups;
     readonly namespace: NamespaceLookup;
-    /** Imports objects that exist in Vault but not in the stack's state. */
-    readonly takeover: Takeover;
-    readonly policies: readonly DeclaredPolicy[];
     readonly lastUpdate: Promise<LastUpdate>;
-    readonly readChildren: ReadChildren;
-    /** Collects each AppRole's secret ids, for the component's outputs. */
-    readonly secretIds: Record<string, Promise<SecretIds | undefined>>;
-    /** Runs asynchronous work, and fails the Pulumi run if the work throws. */
-    readonly guard: Guard;
     /** Logs a warning, prefixed with the component's name. With `isNow`, it is what `warnNow` is for. */
     readonly warn: (message: string, options?: { readonly isNow?: boolean }) => void;
 }
 
-/** Options that keep a resource in Vault when the stack is destroyed. */
-export type Retention = Pick<pulumi.CustomResourceOptions, "retainOnDelete">;
+export interface PkiContext extends CheckContext {
+    /** Declares resources so that Pulumi creates them one at a time. */
+    readonly chain: ResourceChain;
+    /** What to import or retain, by `MountKey` or by an AppRole's argument. Roles and policies are written again. */
+    readonly takeover: Promise<TakeoverPlan>;
+    /** The component's URN, with which it marks what it owns. */
+    readonly owner: Promise<string>;
+    /** Collects each AppRole's secret ids, for the component's outputs. */
+    readonly secretIds: Record<string, Promise<SecretIds | undefined>>;
+}

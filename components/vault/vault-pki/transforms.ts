@@ -3,6 +3,7 @@ import { AsyncResource } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import { logError } from "../../shared/pulumi/warn";
 import { replaceOptions } from "../../../provider/engine/classes/internals";
+import { toError } from "../ownership/claims";
 
 export type TransformOptions = Pick<pulumi.CustomResourceOptions, "transforms">;
 
@@ -22,9 +23,8 @@ export function withTransform(
         try {
             return await transform(args);
         } catch (error) {
-            const message = error instanceof Error ? error.message : String(error);
             const consequence = `The errors about missing inputs of "${args.name}" are caused by this error.`;
-            await logError(`${message}\n${consequence}`, component);
+            await logError(`${toError(error).message}\n${consequence}`, component);
             return { props: {}, opts: args.opts };
         }
     };
@@ -46,12 +46,9 @@ export function applyTakeover(plan: Promise<TakeoverPlan>, key: string): Transfo
         const { importIds, retained } = await plan;
         const id = importIds.get(key);
         if (id === undefined && !retained.has(key)) return undefined;
+        const adoption = id !== undefined && { import: id };
         const retention = retained.has(key) && { retainOnDelete: true };
-        return replaceOptions(child, {
-            ...child.opts,
-            ...(id !== undefined && { import: id }),
-            ...retention,
-        });
+        return replaceOptions(child, { ...child.opts, ...adoption, ...retention });
     });
 }
 
@@ -68,6 +65,6 @@ export class LookupGuard {
     }
 
     fail(error: unknown): void {
-        this.#failure = error instanceof Error ? error : new Error(String(error));
+        this.#failure = toError(error);
     }
 }

@@ -18,20 +18,22 @@ import type { PkiContext } from "./context";
 import { readLastUpdate } from "./last-update";
 import { VaultLookups } from "./lookups";
 import { lookUpNamespace } from "./namespace";
-import { createPolicy } from "./auth/create-policy";
-import { listPolicies } from "./auth/policy-list";
 import { checkExistingObjects } from "./existing/check";
 import type { PkiWorkloadRoles } from "./auth/workload-roles";
 import { resolvePkiSettings, type VaultPkiSettings } from "./settings";
-import { formatNamespaceWarning, type SnapshotAccess } from "./auth/snapshot-role";
-import { Takeover } from "./takeover";
+import type { SnapshotAccess } from "./auth/snapshot-role";
 import { loadVault } from "./vault";
 import { listUnwiseSettings } from "./warnings";
 import { inform, warn, warnNow } from "../../shared/pulumi/warn";
 import { lookUpInVault } from "../ownership/look-up-grants";
 import { GateComponent } from "../../shared/gate-component";
-import { pkiSchema } from "./schema";
+import { pkiSchema, type ParsedPkiArgs } from "./schema";
 import { resolvePlanned } from "../../shared/arguments/planned-values";
+import { resolveUrn } from "../../shared/arguments/plain-values";
+import { createPolicy } from "./takeover";
+
+/** The argument that creates each of `workloadRoles`. */
+const ROLE_ARGUMENTS = { sign: "workloads", snapshot: "workloads.backup", drill: "workloads.backup" };
 
 /** The credentials of the clients that request certificates, take snapshots, and check test restores (drills). */
 export interface AppRoles {
@@ -96,90 +98,24 @@ export class VaultPki extends GateComponent {
         const parsed = this.parseArgs(args, pkiSchema);
         const { pkisecret } = loadVault();
         const settings = resolvePkiSettings(parsed);
-        const { mount, snapshot } = settings;
-        const lookups = new VaultLookups(this);
-        const lastUpdate = readLastUpdate(this);
-        // `guard` fails the run if asynchronous work throws. `readChildren` reads the children's last deployed state.
-        const deployed = this.createChildContext(parsed);
-        const { guard, readChildren } = deployed;
-        const namespace = lookUpNamespace(this, lookups, lastUpdate);
-        const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
-        const issuer = parsed.signed && validateIssuer(parsed.signed, limits, new Date());
         this.stage = parsed.signed === undefined && signIssuer === undefined ? "requests" : "signed";
-        const stillSigned = checkStillSigned(deployed, "certificates", parsed).then(() => {
-            if (this.stage === "requests")
-                inform(`${name}: ${formatSigningStep(handIn)}`, this, { isStanding: true });
-        });
-        const chainCheck = issuer && checkNewChain(this, deployed, issuer);
-        const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(parsed.reservedNames)]);
-        const warnWithName = (message: string, { isNow = false } = {}): void => {
-            (isNow ? warnNow : warn)(`${name}: ${message}`, this);
-        };
-        for (const warning of listUnwiseSettings(settings)) warnWithName(warning);
-        const plan = checks.then(() =>
-            guard(async () =>
-                checkExistingObjects(this, {
-                    lookups,
-                    settings,
-                    issuer,
-                    children: await readChildren(),
-                    lastUpdate: await lastUpdate,
-                    namespace: await namespace.path,
-                    warn: warnWithName,
-                }),
-            ),
+        const context = this.checkChanges(parsed, settings, opts?.dependsOn, handIn);
+        const ca = createAuthority(context, signIssuer);
+        const role = context.chain.create(
+            pkisecret.SecretBackendRole,
+            `${name}-role`,
+            buildRoleArgs(settings),
         );
-        const [roleArgs, found] = [buildRoleArgs(settings), plan.then(() => ({ ...lookups.objects }))];
-        const facts = {
-            name,
-            namespace: namespace.path,
-            lastUpdate,
-            role: roleArgs,
-            found,
-            // `checks` reports a failure.
-            hasUntrustedRoot: chainCheck?.catch(() => false),
-        };
-        const passed = this.startAccessCheck(deployed, declareAppRoleAccess(facts, parsed, settings, issuer));
-        // The chain creates the resources one at a time, because concurrent writes can deadlock OpenBao 2.6.
-        const chain = new ResourceChain(this, waitForCheck(passed, opts?.dependsOn));
-        // Imports objects that exist in Vault but not in the stack's state.
-        const takeover = new Takeover(this, lookups, lastUpdate, readChildren, plan);
-        const context: PkiContext = {
-            chain,
-            lookups,
-            namespace,
-            takeover,
-            policies: listPolicies(settings),
-            lastUpdate,
-            readChildren,
-            secretIds: {},
-            guard,
-            warn: warnWithName,
-        };
-        const ca = createAuthority(name, settings, context, issuer, signIssuer);
-        ca.namespace.apply((path) => {
-            if (path !== "" && settings.canaryMount !== undefined)
-                context.warn(formatNamespaceWarning(path, snapshot !== undefined));
-        });
-        const role = chain.create(pkisecret.SecretBackendRole, `${name}-role`, roleArgs);
-        const adminPolicy = createPolicy(name, "admin-policy", context);
-        const { approles, workloadRoles, authMountReleased } = createClients(name, parsed, settings, context);
+        const adminPolicy = createPolicy(context, "admin-policy");
+        const { approles, workloadRoles, afterRelease } = createClients(context, parsed);
+        const expiries = listSecretIdExpiries(name, settings, approles);
+        this.__lastChild = context.chain.finish(this.recordAccess.bind(this), { expiries });
+
         this.approles = explainMissing<AppRoles>("approles", approles, { certManager: "certManager" });
-        this.workloadRoles = explainMissing<PkiWorkloadRoles>("workloadRoles", workloadRoles, {
-            sign: "workloads",
-            snapshot: "workloads.backup",
-            drill: "workloads.backup",
-        });
+        this.workloadRoles = explainMissing<PkiWorkloadRoles>("workloadRoles", workloadRoles, ROLE_ARGUMENTS);
         this.canaryMount = settings.canaryMount;
-        // The record is the chain's last link, so it is only written once every other child has succeeded.
-        this.__lastChild = chain.add(({ dependsOn }) =>
-            this.recordAccess({
-                after: [dependsOn].filter((last) => pulumi.Resource.isInstance(last)),
-                expiries: listSecretIdExpiries(name, settings, approles),
-            }),
-        );
-        this.signPath = pulumi.interpolate`${mount}/sign/${role.name}`;
-        registerNamespace(this.signPath, namespace.path);
+        this.signPath = pulumi.interpolate`${settings.mount}/sign/${role.name}`;
+        registerNamespace(this.signPath, context.namespace.path);
         this.issuerPath = ca.issuer?.path ?? pulumi.output(undefined);
         this.namespace = ca.namespace;
         this.roleName = role.name;
@@ -189,7 +125,7 @@ export class VaultPki extends GateComponent {
         this.registerOutputs({
             ...this.collectOutputs(),
             // Waiting here keeps the program running until `releaseAuthMount` has declared its resource.
-            stage: authMountReleased?.then(() => this.stage) ?? this.stage,
+            stage: afterRelease(this.stage),
             keepOnDestroy: settings.keepOnDestroy,
             issuerChains: ca.issuer?.chains,
             approles,
@@ -207,6 +143,48 @@ export class VaultPki extends GateComponent {
      */
     public whenSigned<T>(declare: () => T): T | undefined {
         return this.stage === "signed" ? declare() : undefined;
+    }
+
+    /** Checks the certificates, the objects in Vault, and who loses access. Returns the context that waits for that. */
+    private checkChanges(
+        args: ParsedPkiArgs,
+        settings: VaultPkiSettings,
+        dependsOn: pulumi.ResourceOptions["dependsOn"],
+        handIn: string | undefined,
+    ): PkiContext {
+        const [lookups, lastUpdate] = [new VaultLookups(this), readLastUpdate(this)];
+        const deployed = this.createChildContext(args);
+        const { name, guard } = deployed;
+        const namespace = lookUpNamespace(this, lookups, lastUpdate);
+        const limits = { domains: settings.limits.domains, leafLifetime: settings.leafLifetime };
+        const issuer = args.signed && validateIssuer(args.signed, limits, new Date());
+        const stillSigned = checkStillSigned(deployed, "certificates", args).then(() => {
+            if (this.stage === "requests")
+                inform(`${name}: ${formatSigningStep(handIn)}`, this, { isStanding: true });
+        });
+        const chainCheck = issuer && checkNewChain(deployed, issuer);
+        const checks = Promise.all([stillSigned, chainCheck, resolvePlanned(args.reservedNames)]);
+        const warnWithName = (message: string, { isNow = false } = {}): void => {
+            (isNow ? warnNow : warn)(`${name}: ${message}`, this);
+        };
+        const context = { ...deployed, settings, issuer, lookups, lastUpdate, namespace, warn: warnWithName };
+        for (const warning of listUnwiseSettings(settings)) context.warn(warning);
+        const takeover = checks.then(() => guard(() => checkExistingObjects(context)));
+        const found = takeover.then(() => ({ ...lookups.objects }));
+        // `checks` reports a failure.
+        const hasUntrustedRoot = chainCheck?.catch(() => false);
+        const declaration = declareAppRoleAccess(
+            context,
+            args,
+            buildRoleArgs(settings),
+            found,
+            hasUntrustedRoot,
+        );
+        const chain = new ResourceChain(
+            this,
+            waitForCheck(this.startAccessCheck(deployed, declaration), dependsOn),
+        );
+        return { ...context, chain, takeover, owner: resolveUrn(this.urn), secretIds: {} };
     }
 }
 

@@ -1,9 +1,6 @@
 /** Creates the second bucket of a VaultBackup with `copyTo`, or refers to the existing one. */
 import * as pulumi from "@pulumi/pulumi";
-import type { ComponentContext } from "../../../shared/children/context";
-import type { InputGate } from "../../../shared/pulumi/guard";
-import type { BackupCopyArgs } from "../args";
-import type { CopySettings } from "../settings";
+import type { CopySettings, BackupContext } from "../settings";
 import { createBackupStorage } from "../storage/bucket";
 import type { BackupLocation } from "../storage/policies";
 
@@ -17,12 +14,13 @@ export interface CopyStorage {
 
 /** @param original the first bucket's location. The copy has the same folder. */
 export function createCopyStorage(
-    context: ComponentContext,
-    { kmsKeyArn, objectLock }: BackupCopyArgs,
-    settings: CopySettings,
+    context: BackupContext,
     original: pulumi.Output<BackupLocation>,
-    gate: InputGate,
-): CopyStorage {
+): CopyStorage | undefined {
+    const { args, gate } = context;
+    const settings = context.settings.copy;
+    if (args.copyTo === undefined || settings === undefined) return undefined;
+    const { kmsKeyArn, objectLock } = args.copyTo;
     const { region } = settings;
     const location = pulumi
         .all([original, settings.bucketName])

@@ -71,25 +71,23 @@ export function buildLoginMount(auth: ResolvedAuth, externalSecretName: string):
             mount: { name: VOLUME, mountPath: APPROLE_FOLDER, volume },
         };
     }
-    if ("jwt" in auth) {
-        const { mount, role, audience } = auth.jwt;
-        return buildTokenLogin(audience, {
-            PORTCULLIS_SNAPSHOT_JWT_ROLE: role,
-            PORTCULLIS_SNAPSHOT_JWT_FILE: `${TOKEN_FOLDER}/token`,
+    const [{ mount, role, audience }, roleVariable, fileVariable] =
+        "jwt" in auth
+            ? [auth.jwt, "PORTCULLIS_SNAPSHOT_JWT_ROLE", "PORTCULLIS_SNAPSHOT_JWT_FILE"]
+            : [
+                  auth.kubernetes,
+                  "PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE",
+                  "PORTCULLIS_SNAPSHOT_KUBERNETES_TOKEN_FILE",
+              ];
+    return {
+        environment: {
+            [roleVariable]: role,
+            [fileVariable]: `${TOKEN_FOLDER}/token`,
             PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
-        });
-    }
-    const { mount, role, audience } = auth.kubernetes;
-    return buildTokenLogin(audience, {
-        PORTCULLIS_SNAPSHOT_KUBERNETES_ROLE: role,
-        PORTCULLIS_SNAPSHOT_KUBERNETES_TOKEN_FILE: `${TOKEN_FOLDER}/token`,
-        PORTCULLIS_SNAPSHOT_AUTH_MOUNT: mount,
-    });
-}
-
-function buildTokenLogin(audience: string, environment: LoginMount["environment"]): LoginMount {
-    // 600 seconds is the minimum that Kubernetes allows. The kubelet renews the file before then.
-    return { environment, mount: buildTokenMount(VOLUME, TOKEN_FOLDER, audience, 600) };
+        },
+        // 600 seconds is the minimum that Kubernetes allows. The kubelet renews the file before then.
+        mount: buildTokenMount(VOLUME, TOKEN_FOLDER, audience, 600),
+    };
 }
 
 /** Builds the spec of the ExternalSecret that copies the AppRole's credentials into a Secret. */

@@ -32,8 +32,8 @@ export interface Mount {
 export interface InitContainer {
     readonly name: string;
     readonly image: string;
-    readonly command: readonly string[];
-    readonly mount: { readonly name: string; readonly mountPath: string };
+    readonly command: string[];
+    readonly volumeMounts: Pick<Mount, "name" | "mountPath">[];
 }
 
 /** The resolved Pulumi inputs that every job needs. */
@@ -116,6 +116,7 @@ function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
         ...job.mounts,
     ];
     const defaultResources = buildDefaultResources(pod.resources);
+    const securityContext = RESTRICTED_SECURITY_CONTEXT;
     const environment = {
         ...(existingBucket && CHECKSUM_DEFAULTS),
         ...normalizeStringMap(pod.env),
@@ -141,7 +142,7 @@ function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
             seccompProfile: { type: "RuntimeDefault" },
         },
         ...(job.initContainer && {
-            initContainers: [buildInitContainer(job.initContainer, defaultResources)],
+            initContainers: [{ ...job.initContainer, resources: defaultResources, securityContext }],
         }),
         containers: [
             {
@@ -155,16 +156,11 @@ function podSpec(settings: JobSettings, names: ObjectNames, job: JobOptions) {
                     ...(!writable && { readOnly: true }),
                 })),
                 resources: job.resources ?? defaultResources,
-                securityContext: RESTRICTED_SECURITY_CONTEXT,
+                securityContext,
             },
         ],
         volumes: mounts.map(({ name, volume }) => ({ name, ...volume })),
     };
-}
-
-function buildInitContainer({ name, image, command, mount }: InitContainer, resources: Resources) {
-    const securityContext = RESTRICTED_SECURITY_CONTEXT;
-    return { name, image, command: [...command], volumeMounts: [mount], resources, securityContext };
 }
 
 export function buildConfigMapMount(name: string, mountPath: string, configMap: string): Mount {

@@ -42,7 +42,7 @@ const SERVER_VOLUME_SIZE = "1Gi";
 export function buildCopyCommand(
     target: string,
     plugin?: { readonly from: string; readonly to: string },
-): readonly string[] {
+): string[] {
     const steps = [
         "program=`command -v bao || command -v vault`",
         `cp -f "$program" ${target}`,
@@ -88,7 +88,7 @@ export function buildDrillJobSpec(
             name: "server",
             image: drill.image,
             command: buildCopyCommand(SERVER_PATH, copiedPlugin),
-            mount: SERVER_MOUNT,
+            volumeMounts: [SERVER_MOUNT],
         },
         mounts: [
             { ...SERVER_MOUNT, volume: { emptyDir: { sizeLimit: SERVER_VOLUME_SIZE } } },

@@ -1,5 +1,5 @@
 /** Loads the single-file bundle of `portcullis snapshot`, which VaultBackup's jobs run from a ConfigMap. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -44,5 +44,5 @@ export function toSnapshotProgram(text: string): SnapshotProgram {
             remedy: "Build pulumi-portcullis from unchanged sources with `npm pack`, and install that.",
         });
     }
-    return { text, digest: createHash("sha256").update(text).digest("hex").slice(0, 10) };
+    return { text, digest: hash("sha256", text).slice(0, 10) };
 }

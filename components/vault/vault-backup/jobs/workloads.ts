@@ -21,13 +21,15 @@ import {
 import type { RolePurpose, Identity } from "../storage/identity";
 import { buildCopyJobSpec } from "../copy/job";
 import type { CopyStorage } from "../copy/storage";
-import { kubernetes } from "./kubernetes";
 import { buildBackupLabels, buildObjectNames, type ObjectNames } from "./names";
 import { buildPruneJobSpec, buildSaveJobSpec, SAVE_KEYS } from "./save-and-prune";
 import type { ParsedBackupArgs } from "../schema";
 import { pickJobSettings, type BackupSettings, type DrillSettings } from "../settings";
 import { PROGRAM_FILE, type SnapshotProgram } from "./program";
 import { toReadablePem } from "../../../../provider/pki/x509/file-formats";
+import { createKubernetesLoader } from "../../../shared/pulumi/kubernetes";
+
+const kubernetes = createKubernetesLoader("VaultBackup");
 
 /** The annotation that makes Argo CD use server-side apply. The snapshot program is too large for client-side apply. */
 const SERVER_SIDE_APPLY = { "argocd.argoproj.io/sync-options": "ServerSideApply=true" } as const;
@@ -36,7 +38,7 @@ type Resources = readonly pulumi.Resource[];
 
 export class Workloads {
     /** The CronJobs and alert rules created so far. Every other object, and each IAM role, is a dependency of these. */
-    readonly finalResources: pulumi.Resource[] = [];
+    private readonly finalResources: pulumi.Resource[] = [];
     private readonly names: ObjectNames;
     private readonly opts: pulumi.CustomResourceOptions;
 
@@ -69,6 +71,12 @@ export class Workloads {
             ...this.createCaBundle("bucket-ca", names.bucketAuthorities, args.existingBucket?.caBundle),
             ...this.createExternalSecret("approle", names.secret, args.auth),
         ];
+    }
+
+    createJobsForExistingBucket(): void {
+        const prerequisites = this.createPrerequisites();
+        this.createSaveJob(prerequisites);
+        this.createPruneJob(prerequisites);
     }
 
     createSaveJob(dependsOn: Resources, identity?: Identity, kmsKeyArn?: pulumi.Output<string>): void {
@@ -123,14 +131,14 @@ export class Workloads {
         const discoveryUrl = "jwt" in auth ? auth.jwt.discoveryUrl : undefined;
         const { name, pushMetrics, usesPodIdentity } = settings;
         const s3Endpoint = this.args.pod?.env?.PORTCULLIS_SNAPSHOT_S3_ENDPOINT;
-        const policy = gate({ discoveryUrl, s3Endpoint, egressCidrs, pushMetrics }).apply((egress) => {
-            return buildDrillNetworkPolicy(
-                { ...egress, name, usesPodIdentity },
-                egress,
-                egress.discoveryUrl,
-                egress.s3Endpoint,
-            );
-        });
+        const policy = gate({ discoveryUrl, s3Endpoint, egressCidrs, pushMetrics }).apply((known) =>
+            buildDrillNetworkPolicy(
+                { ...known, name, usesPodIdentity },
+                known,
+                known.discoveryUrl,
+                known.s3Endpoint,
+            ),
+        );
         gate({ egressCidrs, url: drill.sealPlugin?.url }).apply((egress) => {
             const warning = getPluginEgressWarning(egress, egress.url);
             if (warning !== undefined) warn(warning, context.parent);
@@ -160,6 +168,11 @@ export class Workloads {
         const groups = buildBackupAlertGroups(settings, names, args.alerts);
         const rule = buildPrometheusRule(this.metadata(names.alerts), args.alerts, groups);
         this.finalResources.push(this.createObject("alerts", { ...rule, spec: this.gate(rule.spec) }));
+    }
+
+    /** Delays an output until the jobs and the alert rules exist. */
+    afterJobs<T>(output: pulumi.Output<T>): pulumi.Output<T> {
+        return pulumi.all(this.finalResources.map(({ urn }) => urn)).apply(() => output);
     }
 
     private jobInputs(identity: Identity | undefined): pulumi.Output<JobInputs> {

@@ -9,10 +9,12 @@ import type { ReadChildren } from "../../../shared/state/find-deployment";
 import { warnNow } from "../../../shared/pulumi/warn";
 import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
-import { drillRoleName, ROLE_DESCRIPTIONS } from "./identity";
+import { ROLE_DESCRIPTIONS } from "./identity";
 import { buildBucketPolicy } from "./policies";
-import type { BackupSettings } from "../settings";
+import type { BackupSettings, BackupContext } from "../settings";
 import { spellArgument } from "../../../../provider/shared/text/naming";
+import { withPolicyCheck } from "../../../shared/aws/adopted-policies";
+import { drillRoleName } from "./bucket-fields";
 
 /** Matches a KMS key's ARN. The bucket's policy contains only one: the key that encrypts the snapshots. */
 const KEY_ARN = /arn:aws[a-z-]*:kms:[a-z0-9-]+:\d{12}:key\/[A-Za-z0-9-]+/;
@@ -58,14 +60,9 @@ export async function refuseRetainedCopy(
     throw invalidArgsError("VaultBackup", name, [{ property: "copyTo", reason }]);
 }
 
-/**
- * Creates the lookup of import ids. Snapshots need their KMS key, so a bucket is never imported without it.
- * @internal
- */
-export function createBackupIdFinder(
-    { parent, name, readChildren }: Omit<Context, "tags">,
-    settings: BackupSettings,
-): FindId {
+/** Creates the lookup of import ids. Snapshots need their KMS key, so a bucket is never imported without it. */
+export function createBackupIdFinder(context: BackupContext): FindId {
+    const { parent, name, settings, readChildren } = context;
     const buckets = [
         { prefix: name, suffix: "bucket", place: settings },
         { prefix: `${name}-copy`, suffix: "copy-bucket", place: settings.copy },
@@ -73,13 +70,10 @@ export function createBackupIdFinder(
     const refuse = (reason: string): never => {
         throw invalidArgsError("VaultBackup", name, [{ property: "adopt", reason }]);
     };
-    return async (child) => {
+    const findId: FindId = async (child) => {
         if (child.name === `${name}-drill-role`) {
-            const lookup = aws("iam/getRole").getRole(
-                { name: drillRoleName(settings.bucketName) },
-                { parent },
-            );
-            const role = await ignoreNotFound(lookup);
+            const query = { name: drillRoleName(settings.bucketName) };
+            const role = await ignoreNotFound(aws("iam/getRole").getRole(query, { parent }));
             if (role === undefined || role.description === ROLE_DESCRIPTIONS.drill) return role?.name;
             return refuse(
                 `The IAM role ${role.name} does not have the description of a drill's role. Importing it would replace its trust policy. Give another ${spellArgument("bucketName")}, or if it is this backup's role, set its description to "${ROLE_DESCRIPTIONS.drill}".`,
@@ -112,4 +106,6 @@ export function createBackupIdFinder(
         const providerRegion = await aws("getRegion").getRegion({}, { parent });
         return providerRegion.region === region ? id : `${id}@${region}`;
     };
+    const findCheckedId = withPolicyCheck(context, findId, context.args.allowLockout);
+    return (child) => context.guard(() => findCheckedId(child));
 }

@@ -1,4 +1,4 @@
-/** Defines the fields that VaultBackup's two buckets have in common. */
+/** Defines the fields that VaultBackup's two buckets have in common, and the name that follows from the first. */
 import { integerField, textField } from "../../../shared/arguments/fields";
 import { schemaFor } from "../../../shared/arguments/schema";
 import type { ObjectLockArgs } from "../args";
@@ -23,3 +23,14 @@ export const keepLastField = integerField(
 );
 
 export const objectLockSchema = schemaFor<ObjectLockArgs>().fields({ days: daysField });
+
+/** IAM's limit for the length of a role's name. */
+const MAX_ROLE_NAME_LENGTH = 64;
+const DRILL_SUFFIX = "-drill";
+/** The longest bucket name that still yields a valid name for the drill's role. */
+export const MAX_BUCKET_NAME_WITH_DRILL = MAX_ROLE_NAME_LENGTH - DRILL_SUFFIX.length;
+
+/** Names the drill's role after the bucket. Bucket names are globally unique, so the role's name cannot collide. */
+export function drillRoleName(bucketName: string): string {
+    return `${bucketName}${DRILL_SUFFIX}`;
+}

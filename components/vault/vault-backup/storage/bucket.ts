@@ -1,6 +1,4 @@
 /** Creates VaultBackup's versioned S3 bucket, and the KMS key that encrypts it. */
-import type { Bucket } from "@pulumi/aws/s3/bucket";
-import type { Key } from "@pulumi/aws/kms/key";
 import * as pulumi from "@pulumi/pulumi";
 import type { ArnScope } from "../../../shared/aws/policies";
 import type { ComponentContext } from "../../../shared/children/context";
@@ -18,16 +16,9 @@ interface StorageContext extends ComponentContext {
     readonly retention?: { readonly retainOnDelete: true };
 }
 
-export interface Storage {
-    readonly bucket: Bucket;
-    readonly key: Key;
-    /** The bucket's configuration resources, which must exist before anything is written. */
-    readonly bucketConfig: readonly pulumi.Resource[];
-}
-
 /**
  * Creates the bucket, its key and its configuration. All get the same Pulumi `protect` option. Otherwise a `destroy`
- * that fails on the bucket would still delete the key and the configuration.
+ * that fails on the bucket would still delete the key and the configuration, which must exist before anything is written.
  */
 export function createBackupStorage(
     context: StorageContext,
@@ -35,7 +26,7 @@ export function createBackupStorage(
     settings: Pick<CopySettings, "bucketName" | "region" | "noncurrentDays">,
     objectLock: ObjectLockArgs | undefined,
     keyScope: pulumi.Output<ArnScope> = location,
-): Storage {
+) {
     const { name, tags } = context;
     const protectedOpts = { parent: context.parent, ...context.protection, ...context.retention };
     const key = new (aws("kms/key").Key)(

@@ -8,11 +8,8 @@ import {
     type PolicyDocument,
 } from "../../../shared/aws/policies";
 import { parseKmsKeyId } from "../../../shared/aws/adoption";
-import type { ComponentContext } from "../../../shared/children/context";
-import type { InputGate } from "../../../shared/pulumi/guard";
 import { buildDownloadPolicy, listS3Objects } from "../../s3-downloads";
 import { isMultiRegionKey, SEAL_KEY_TAG } from "../../seal-key-tag";
-import type { VaultBackupArgs } from "../args";
 import { aws } from "./aws";
 import {
     buildCopyPolicy,
@@ -25,6 +22,8 @@ import {
     type EncryptedLocation,
 } from "./policies";
 import { createRole, createRolePolicy, type RoleTag } from "../../../shared/aws/role";
+import type { BackupContext } from "../settings";
+import { drillRoleName } from "./bucket-fields";
 
 /** A role's purpose, which is also the suffix of its service account's name. */
 export type RolePurpose = "save" | "prune" | "restore" | "copy" | "drill";
@@ -38,28 +37,6 @@ export const ROLE_DESCRIPTIONS: Readonly<Record<RolePurpose, string>> = {
     drill: "Vault's snapshots: restores them to a server of its own, and looks at it",
 };
 
-/** IAM's limit for the length of a role's name. */
-const MAX_ROLE_NAME_LENGTH = 64;
-const DRILL_SUFFIX = "-drill";
-/** The longest bucket name that still yields a valid name for the drill's role. */
-export const MAX_BUCKET_NAME_WITH_DRILL = MAX_ROLE_NAME_LENGTH - DRILL_SUFFIX.length;
-
-/** Names the drill's role after the bucket. Bucket names are globally unique, so the role's name cannot collide. */
-export function drillRoleName(bucketName: string): string {
-    return `${bucketName}${DRILL_SUFFIX}`;
-}
-
-export interface RoleArgs {
-    readonly args: VaultBackupArgs;
-    readonly settings: Readonly<Record<"name" | "saveAccount" | "namespace" | "bucketName", string>>;
-    /** Delays an input until the component's argument checks have passed. */
-    readonly gate: InputGate;
-    readonly location: pulumi.Output<BackupLocation>;
-    readonly kmsKeyArn: pulumi.Output<string>;
-    /** The second bucket, if this role has access to it. */
-    readonly copy: pulumi.Output<EncryptedLocation> | undefined;
-}
-
 export interface Identity {
     readonly trustPolicy: pulumi.Output<PolicyDocument>;
     readonly role: Role;
@@ -67,12 +44,14 @@ export interface Identity {
     readonly grants: readonly pulumi.Resource[];
 }
 
+/** @param copy the second bucket, if this role has access to it */
 export function createIdentity(
-    context: ComponentContext,
+    context: BackupContext,
     purpose: RolePurpose,
-    { args, settings, gate, location, kmsKeyArn, copy }: RoleArgs,
+    { location, kmsKeyArn }: { location: pulumi.Output<BackupLocation>; kmsKeyArn: pulumi.Output<string> },
+    copy: pulumi.Output<EncryptedLocation> | undefined,
 ): Identity {
-    const { name, parent, tags } = context;
+    const { name, parent, tags, args, settings, gate } = context;
     const { oidcProviderArn = "", podIdentity, permissionsBoundary } = args;
     const drill = purpose === "drill" ? args.drill : undefined;
     const serviceAccount = {

@@ -6,6 +6,7 @@ import {
     policyDocument,
     SEAL_ACTIONS,
     viaServiceCondition,
+    allow,
     type ArnScope,
     type PolicyDocument,
     type Statement,
@@ -112,7 +113,7 @@ export function buildDrillPolicy(
 ): PolicyDocument {
     return policyDocument([
         ...buildRestorePolicy(location, kmsKeyArn).Statement,
-        { Sid: "OpenTheServer", Effect: "Allow", Action: SEAL_ACTIONS, Resource: [sealKeyArn] },
+        allow("OpenTheServer", SEAL_ACTIONS, [sealKeyArn]),
         allowObjects("WriteTheReceipt", ["s3:PutObject"], location, `*${RECEIPT_EXTENSION}`),
         allowKey("EncryptIt", ["kms:GenerateDataKey"], { location, kmsKeyArn }),
     ]);

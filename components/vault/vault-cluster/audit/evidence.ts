@@ -7,10 +7,9 @@ import type { ArnScope } from "../../../shared/aws/policies";
 import { checkWhenKnown, createInputGate } from "../../../shared/pulumi/guard";
 import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { checkTopicRegion, createKeyAlarms } from "../../key-alarms";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
-import { getNodePaths, type NodeSettings, type PlannedSettings } from "../node/settings";
+import { getNodePaths, type NodeSettings } from "../node/settings";
 import type { Balancer } from "../resources/balancer";
 import {
     createAuditAlarms,
@@ -36,22 +35,17 @@ export interface Evidence {
     readonly watchHealth: (balancer: Balancer) => readonly pulumi.Resource[];
 }
 
-interface ClusterParts {
-    readonly settings: PlannedSettings;
-    readonly arnScope: pulumi.Output<ArnScope>;
-    readonly role: Role;
-    readonly kmsKeyArn: pulumi.Output<string>;
-}
-
 export function createEvidence(
     context: ClusterContext,
-    args: VaultClusterArgs,
-    parts: ClusterParts,
+    arnScope: pulumi.Output<ArnScope>,
+    role: Role,
+    kmsKeyArn: pulumi.Output<string>,
 ): Evidence {
+    const { args } = context;
     const { alarms } = args;
-    const { settings, role, kmsKeyArn } = parts;
-    const scope = verifyArgs(context, args, parts.arnScope);
-    const log = sendsAuditLog(args) ? createAuditLog(context, args, scope, role) : undefined;
+    const { settings } = context.plan;
+    const scope = verifyArgs(context, arnScope);
+    const log = sendsAuditLog(args) ? createAuditLog(context, scope, role) : undefined;
     const resources = log ? [log.policy] : [];
     const alarmContext =
         alarms &&
@@ -90,12 +84,8 @@ export function createEvidence(
 }
 
 /** Returns the scope once the ARNs were checked against its region. An unknown or secret ARN does not rub off on it. */
-function verifyArgs(
-    { name, guard }: ClusterContext,
-    { audit, alarms }: VaultClusterArgs,
-    scope: pulumi.Output<ArnScope>,
-): pulumi.Output<ArnScope> {
-    const given = { key: audit?.kmsKeyArn, topic: alarms?.topicArn, region: scope.region };
+function verifyArgs({ name, args, guard }: ClusterContext, scope: pulumi.Output<ArnScope>) {
+    const given = { key: args.audit?.kmsKeyArn, topic: args.alarms?.topicArn, region: scope.region };
     const checked = checkWhenKnown(guard, given, ({ key, topic, region }) => {
         const failures = checkKeyRegion({ "audit.kmsKeyArn": key }, region);
         throwIfFailures("VaultCluster", name, [...failures, ...checkTopicRegion(topic, region)]);

@@ -12,19 +12,13 @@ import {
 import { createRolePolicy } from "../../../shared/aws/role";
 import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { warnNow } from "../../../shared/pulumi/warn";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { parseRetentionDays } from "./schema";
 import { nameArgument } from "../../../../provider/shared/text/naming";
+import { findOutputs } from "../../../shared/state/find-deployment";
 
 const DEFAULT_RETENTION_DAYS = 400;
-
-export interface AuditLog {
-    readonly groupName: pulumi.Output<string>;
-    /** The nodes' permission, which depends on the group. */
-    readonly policy: pulumi.Resource;
-}
 
 /** Lets a node create streams and append to them. It cannot read, change or delete anything. */
 export function buildAuditPolicy(scope: ArnScope, groupName: string, kmsKeyArn?: string): PolicyDocument {
@@ -64,12 +58,8 @@ function allowLogKey(scope: ArnScope, kmsKeyArn: string): Statement {
  * later cluster of the same name.
  * @param scope resolves once the arguments were checked
  */
-export function createAuditLog(
-    context: ClusterContext,
-    { audit: { retention, kmsKeyArn } = {}, adopt }: VaultClusterArgs,
-    scope: pulumi.Output<ArnScope>,
-    role: Role,
-): AuditLog {
+export function createAuditLog(context: ClusterContext, scope: pulumi.Output<ArnScope>, role: Role) {
+    const { retention, kmsKeyArn } = context.args.audit ?? {};
     const { name, parent, tags, protection } = context;
     const group = new (aws("cloudwatch/logGroup").LogGroup)(
         `${name}-audit`,
@@ -85,7 +75,7 @@ export function createAuditLog(
             parent,
             retainOnDelete: true,
             // The state does not have the period of a group that is being imported, which may exceed the default.
-            ...(adopt === true && retention === undefined && { ignoreChanges: ["retentionInDays"] }),
+            ...(context.args.adopt && retention === undefined && { ignoreChanges: ["retentionInDays"] }),
         },
     );
     const groupName = withMockFallback(group.name, `${name}-audit`);
@@ -99,7 +89,7 @@ async function resolveRetention(
     retention: string | undefined,
 ): Promise<number> {
     const days = retention === undefined ? DEFAULT_RETENTION_DAYS : parseRetentionDays(retention);
-    const deployed = (await readChildren()).find(({ suffix }) => suffix === "audit")?.outputs.retentionInDays;
+    const deployed = findOutputs(await readChildren(), "audit")?.retentionInDays;
     // To CloudWatch Logs, 0 means forever.
     if (typeof deployed !== "number" || (deployed !== 0 && deployed <= days)) return days;
     if (retention === undefined) return deployed;

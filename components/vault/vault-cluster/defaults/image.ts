@@ -8,7 +8,7 @@ import { getArchitecture } from "../../../../provider/vault/nodes/instance-types
 import { ignoreNotFound } from "../../../shared/aws/adoption";
 import type { ArnScope } from "../../../shared/aws/policies";
 import { inform } from "../../../shared/pulumi/warn";
-import type { ImageIdArgs, ImageSearchArgs, UbuntuImageArgs, VaultClusterArgs } from "../args";
+import type { ImageIdArgs, ImageSearchArgs, UbuntuImageArgs } from "../args";
 import { aws } from "../aws";
 import { partitionInstances, withPermissionHint, type DeployedGroup } from "../aws-lookups";
 import type { ClusterContext } from "../context";
@@ -34,10 +34,10 @@ interface Search {
 
 export function resolveImage(
     context: ClusterContext,
-    { image, instanceTypes, binary }: VaultClusterArgs,
     existing: pulumi.Output<ExistingCluster>,
     arnScope: pulumi.Output<ArnScope>,
 ): pulumi.Output<GetAmiResult> {
+    const { image, instanceTypes, binary } = context.args;
     if (!isStockImage(image)) return findOwnImage(context, image);
     return pulumi.all([existing, orUnknown(arnScope.partition)]).apply(([{ group }, partition]) =>
         context.guard(() => {

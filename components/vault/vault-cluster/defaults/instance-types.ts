@@ -4,7 +4,6 @@ import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import { orUnknown } from "../../../shared/arguments/plain-values";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { findIncompatibleTypes } from "../../../../provider/vault/nodes/instance-types";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import { withPermissionHint } from "../aws-lookups";
 import type { ClusterContext } from "../context";
@@ -35,11 +34,11 @@ const MAX_TYPES = 10;
 
 export function resolveInstanceTypes(
     context: ClusterContext,
-    args: VaultClusterArgs,
     existing: pulumi.Output<ExistingCluster>,
     image: pulumi.Output<GetAmiResult>,
     subnets: pulumi.Output<Subnet[]>,
 ): pulumi.Output<string[]> {
+    const { args } = context;
     if (args.instanceTypes !== undefined) return pulumi.output(args.instanceTypes);
     const mode = getMode(args);
     const types = pulumi.all([existing, orUnknown(image.architecture)]).apply(([{ group }, architecture]) => {

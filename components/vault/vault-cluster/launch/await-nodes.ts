@@ -10,7 +10,6 @@ import type { ArnScope } from "../../../shared/aws/policies";
 import { connectAsProviderOf } from "../../../aws/connect-provider";
 import { inform, warnNow } from "../../../shared/pulumi/warn";
 import type { ClusterContext } from "../context";
-import type { ClusterPlan } from "../plan";
 import { getCapacityTimeout } from "../resources/group";
 import { formatRelease } from "../upgrade/rollout";
 import { listNodes, type Upgrade } from "../upgrade/upgrade";
@@ -25,20 +24,11 @@ interface GroupParts {
     readonly upgrade: pulumi.Output<Upgrade>;
 }
 
-export interface AwaitedNodes {
-    /** Resolves once enough nodes run. */
-    readonly launched: Promise<unknown>;
-    /** The release id (a digest of the nodes' image and settings), once any upgrade has finished. */
-    readonly release: pulumi.Output<string>;
-}
-
-export function awaitNodes(
-    { parent, guard }: ClusterContext,
-    plan: ClusterPlan,
-    { group, hooks, arnScope, upgrade }: GroupParts,
-): AwaitedNodes {
+/** `launched` resolves once enough nodes run, and `release`, the release's id, once any upgrade has finished. */
+export function awaitNodes(context: ClusterContext, { group, hooks, arnScope, upgrade }: GroupParts) {
+    const { parent, plan, guard } = context;
     const release = upgrade.apply(({ rollout }) => formatRelease(rollout));
-    if (pulumi.runtime.isDryRun()) return { launched: Promise.resolve(), release };
+    if (pulumi.runtime.isDryRun()) return { launched: Promise.resolve(undefined), release };
     const { clusterName } = plan.settings;
     const since = new Date();
     // The waits begin once the hooks exist, so that a failure never leaves the group without them.
@@ -65,7 +55,7 @@ export function awaitNodes(
                 now: () => performance.now(),
                 sleep,
             };
-            await guard(() => awaitLaunch(parent, plan, planned, options));
+            await guard(() => awaitLaunch(context, planned, options));
             return options;
         });
     const awaitUpgrade = async ({ rollout, refreshesGroup }: Upgrade, options: WaitOptions) => {
@@ -89,8 +79,7 @@ export function awaitNodes(
 }
 
 async function awaitLaunch(
-    parent: pulumi.Resource,
-    { nodes: declared, nodeTimeoutMs }: ClusterPlan,
+    { parent, plan: { nodes: declared, nodeTimeoutMs } }: ClusterContext,
     { rollout, awaitedNodes: required }: Upgrade,
     options: WaitOptions,
 ): Promise<void> {

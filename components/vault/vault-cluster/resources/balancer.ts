@@ -1,16 +1,10 @@
 /** Creates VaultCluster's internal network load balancer, which passes TCP through to unsealed nodes. */
-import type { LoadBalancer } from "@pulumi/aws/lb/loadBalancer";
-import type { TargetGroup } from "@pulumi/aws/lb/targetGroup";
 import type * as pulumi from "@pulumi/pulumi";
 import { aws } from "../aws";
 import { PORTS } from "../node/settings";
 import type { ComponentContext } from "../../../shared/children/context";
 
-export interface Balancer {
-    readonly loadBalancer: LoadBalancer;
-    readonly targetGroup: TargetGroup;
-    readonly listener: pulumi.Resource;
-}
+export type Balancer = ReturnType<typeof createLoadBalancer>;
 
 /** Standbys pass this check too, since they forward to the active node. Sealed and uninitialised nodes fail it. */
 export const HEALTH_CHECK_PATH = "/v1/sys/health?standbyok=true&perfstandbyok=true";
@@ -37,7 +31,7 @@ export function createLoadBalancer(
     subnetIds: pulumi.Input<string[]>,
     vpcId: pulumi.Input<string>,
     securityGroupId: pulumi.Output<string>,
-): Balancer {
+) {
     const protectedOpts = { parent: context.parent, ...context.protection };
     const loadBalancer = new (aws("lb/loadBalancer").LoadBalancer)(
         `${context.name}-lb`,

@@ -10,7 +10,6 @@ import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
 import { warn, warnNow } from "../../../shared/pulumi/warn";
 import { withTransform, type TransformOptions } from "../../vault-pki/transforms";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
 import { readBalancer, withPermissionHint } from "../aws-lookups";
 import type { ClusterContext } from "../context";
@@ -18,6 +17,7 @@ import type { ExistingCluster } from "../existing-cluster";
 import { locatePage } from "../../../../provider/shared/manual";
 import type { Balancer } from "./balancer";
 import { quoteArgument } from "../../../../provider/shared/text/naming";
+import { findOutputs } from "../../../shared/state/find-deployment";
 
 const RECORD_SUFFIX = "dns";
 const ZONE_PERMISSIONS = "route53:ListHostedZones, route53:GetHostedZone and route53:ListTagsForResource";
@@ -41,12 +41,12 @@ interface LiveRecord {
 /** Returns the record, or nothing without `privateZoneId`, as a list of dependencies. */
 export function createDnsRecords(
     context: ClusterContext,
-    { privateZoneId, serverName }: VaultClusterArgs,
     existing: pulumi.Output<ExistingCluster>,
     vpcId: pulumi.Output<string>,
     { loadBalancer }: Balancer,
 ): readonly pulumi.Resource[] {
-    void context.guard(() => warnIfRecordIsDropped(context, { privateZoneId, serverName }));
+    const { privateZoneId, serverName } = context.args;
+    void context.guard(() => warnIfRecordIsDropped(context));
     if (privateZoneId === undefined) return [];
     const checkedZoneId = pulumi
         .all([withMockFallback(pulumi.output(privateZoneId), ""), existing])
@@ -82,20 +82,17 @@ export function createDnsRecords(
  * Explains what happens to a deployed record that the program no longer declares. The refusal is left to Pulumi's
  * protection, because only the engine knows whether another resource takes the record over with an alias.
  */
-async function warnIfRecordIsDropped(
-    { parent, protection, readChildren }: ClusterContext,
-    declared: Pick<VaultClusterArgs, "privateZoneId" | "serverName">,
-): Promise<void> {
+async function warnIfRecordIsDropped({ args, parent, protection, readChildren }: ClusterContext) {
     const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
     const name = deployed?.outputs.name;
     if (deployed === undefined || typeof name !== "string") return;
-    if (declared.privateZoneId !== undefined && normalizeHostName(name) === declared.serverName) {
-        const zoneId = await valueIfKnown(pulumi.output(declared.privateZoneId));
+    if (args.privateZoneId !== undefined && normalizeHostName(name) === args.serverName) {
+        const zoneId = await valueIfKnown(pulumi.output(args.privateZoneId));
         if (zoneId === undefined || normalizeZoneId(zoneId) === deployed.outputs.zoneId) return;
     }
     const advice = [
         `VaultCluster: the arguments no longer declare the deployed DNS record of ${name}. Deleting it cuts off every client that resolves the name in that zone.`,
-        declared.privateZoneId === undefined &&
+        args.privateZoneId === undefined &&
             `To keep it, declare it yourself with the alias "${deployed.urn}", as "Handing the record over" in ${locatePage("docs/reference/vault-cluster.md")} shows.`,
         protection.protect === true &&
             `To delete it, first deploy with ${quoteArgument("deletionProtection", "false")} and the former ${quoteArgument("privateZoneId")} and ${quoteArgument("serverName")}.`,
@@ -140,8 +137,7 @@ async function assertNameIsFree(
     { group }: ExistingCluster,
 ): Promise<void> {
     const { parent } = context;
-    const children = await context.readChildren();
-    const deployed = children.find(({ suffix }) => suffix === RECORD_SUFFIX)?.outputs;
+    const deployed = findOutputs(await context.readChildren(), RECORD_SUFFIX);
     if (deployed?.zoneId === zoneId && deployed.name === serverName) return;
     const record = await findRecord(parent, { zoneId, serverName });
     if (record === undefined) return;
@@ -185,8 +181,7 @@ function retainIfTakenOver(context: ClusterContext): TransformOptions {
 }
 
 async function mayBeTakenOver({ parent, readChildren }: ClusterContext): Promise<boolean> {
-    const deployed = (await readChildren()).find(({ suffix }) => suffix === RECORD_SUFFIX);
-    const stored = storedRecordSchema.safeParse(deployed?.outputs).data;
+    const stored = storedRecordSchema.safeParse(findOutputs(await readChildren(), RECORD_SUFFIX)).data;
     if (stored === undefined) return false;
     const { zoneId, name, aliases } = stored;
     const problem = await ignoreNotFound(findRecord(parent, { zoneId, serverName: name })).then(

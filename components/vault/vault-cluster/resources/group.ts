@@ -5,11 +5,9 @@ import type { Group } from "@pulumi/aws/autoscaling/group";
 import type { LaunchTemplate } from "@pulumi/aws/ec2/launchTemplate";
 import type { GroupMetric } from "../audit/alarms";
 import { aws } from "../aws";
-import type { PlannedSettings } from "../node/settings";
 import { listDependencies, type Children } from "../../../shared/pulumi/chain";
-import type { ClusterPlan } from "../plan";
 import type { Rollout } from "../upgrade/rollout";
-import type { TaggedContext } from "../../../shared/children/context";
+import type { ClusterContext } from "../context";
 
 export interface GroupArgs {
     readonly instanceTypes: pulumi.Output<string[]>;
@@ -17,7 +15,6 @@ export interface GroupArgs {
     readonly nodeTags: pulumi.Output<Record<string, string>>;
     /** This deployment's decision on whether to replace the nodes. */
     readonly rollout: pulumi.Output<Rollout>;
-    readonly plan: ClusterPlan;
     readonly template: LaunchTemplate;
     readonly targetGroupArn: pulumi.Output<string>;
     /** The group's metrics to publish in CloudWatch. */
@@ -33,9 +30,9 @@ const JOIN_TIMEOUT_SECONDS = 1_800;
 /** How long a drained instance is held. An interrupted spot instance terminates after two minutes anyway. */
 const LEAVE_TIMEOUT_SECONDS = 300;
 
-export function createGroup(context: TaggedContext, args: GroupArgs): Group {
-    const { plan, template, rollout } = args;
-    const { nodes, maxInstances, settings, onDemandBase } = plan;
+export function createGroup(context: ClusterContext, args: GroupArgs): Group {
+    const { template, rollout } = args;
+    const { nodes, maxInstances, settings, onDemandBase } = context.plan;
     return new (aws("autoscaling/group").Group)(
         `${context.name}-group`,
         {
@@ -118,11 +115,8 @@ function buildInstanceRefresh(nodes: number) {
     };
 }
 
-export function createLifecycleHooks(
-    context: TaggedContext,
-    group: Group,
-    { lifecycleHook, joinHook }: Pick<PlannedSettings, "lifecycleHook" | "joinHook">,
-): readonly pulumi.Resource[] {
+export function createLifecycleHooks(context: ClusterContext, group: Group): readonly pulumi.Resource[] {
+    const { lifecycleHook, joinHook } = context.plan.settings;
     const { LifecycleHook } = aws("autoscaling/lifecycleHook");
     const createHook = (suffix: string, transition: string, args: Partial<LifecycleHookArgs>) =>
         new LifecycleHook(

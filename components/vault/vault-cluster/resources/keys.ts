@@ -2,7 +2,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { invalidArgsError, throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
-import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import type { ArnScope } from "../../../shared/aws/policies";
@@ -25,22 +24,17 @@ export interface SealKey {
     readonly replicaArns: pulumi.Output<Record<string, string>>;
 }
 
-export interface SealKeyInputs {
-    readonly arnScope: pulumi.Output<ArnScope>;
-    readonly roleArn: pulumi.Output<string>;
-    /** The key that the cluster already has. */
-    readonly deployedArn: pulumi.Output<string | undefined>;
-}
-
 /**
  * Creates the seal key and its replicas, unless the user gives a key. Only a development cluster's key without
  * `replicaRegions` is deleted with the stack: snapshots outlive the cluster, and replicas need their primary for rotation (docs/adr/0048).
  */
 export function createSealKey(
     context: ClusterContext,
-    args: ClusterSettings,
-    { arnScope, roleArn, deployedArn }: SealKeyInputs,
+    arnScope: pulumi.Output<ArnScope>,
+    roleArn: pulumi.Output<string>,
+    deployedArn: pulumi.Output<string | undefined>,
 ): SealKey {
+    const { args } = context;
     const { kmsKeyArn, replicaRegions } = args.seal ?? {};
     if (kmsKeyArn !== undefined)
         return {
@@ -76,12 +70,12 @@ export function createSealKey(
         },
         { parent: context.parent, ...context.protection, ...(isRetained && { retainOnDelete: true }) },
     );
-    return { arn: key.arn, urn: key.urn, replicaArns: createReplicas(context, args, arnScope, key) };
+    return { arn: key.arn, urn: key.urn, replicaArns: createReplicas(context, arnScope, key) };
 }
 
 /** Refuses to adopt a key that is not a seal key. Adoption would replace its policy and lock out its users. */
 export async function verifyAdoptedKey(
-    { name, parent }: Pick<ClusterContext, "name" | "parent">,
+    { name, parent }: ClusterContext,
     arn: string,
     property: "adopt" | "adoptKeyArn" = "adoptKeyArn",
 ): Promise<void> {
@@ -93,13 +87,9 @@ export async function verifyAdoptedKey(
 }
 
 /** Returns the ARN of the key that encrypts the nodes' disks, and checks its region once it is known. */
-export function verifyVolumeKey(
-    { name, guard }: ClusterContext,
-    arn: ClusterSettings["volumeKeyArn"],
-    region: pulumi.Output<string>,
-): pulumi.Output<string> | undefined {
-    if (arn === undefined) return undefined;
-    return pulumi.all([arn, region]).apply(([volumeKeyArn, clusterRegion]) =>
+export function verifyVolumeKey({ name, args, guard }: ClusterContext, region: pulumi.Output<string>) {
+    if (args.volumeKeyArn === undefined) return undefined;
+    return pulumi.all([args.volumeKeyArn, region]).apply(([volumeKeyArn, clusterRegion]) =>
         guard(() => {
             throwIfFailures("VaultCluster", name, checkKeyRegion({ volumeKeyArn }, clusterRegion));
             return volumeKeyArn;

@@ -8,6 +8,7 @@ import type { NodeInputs } from "../upgrade/node-release";
 import { getServerVersion } from "../../../../provider/vault/nodes/release-lines";
 import { RELEASE_TAG, formatRelease, VERSION_TAG, type Rollout } from "../upgrade/rollout";
 import type { TaggedContext } from "../../../shared/children/context";
+import type { ClusterContext } from "../context";
 
 export interface LaunchArgs extends NodeInputs {
     readonly role: Role;
@@ -88,10 +89,12 @@ export function createLaunchTemplate(context: TaggedContext, args: LaunchArgs): 
 }
 
 /** Returns the tags for all that a launch creates. Adds the AWS provider's `defaultTags`, which it does not inherit. */
-export function collectNodeTags(
-    { parent, tags }: TaggedContext,
-    clusterName: string,
-): pulumi.Output<Record<string, string>> {
+export function collectNodeTags({
+    parent,
+    tags,
+    plan,
+}: ClusterContext): pulumi.Output<Record<string, string>> {
+    const { clusterName } = plan.settings;
     const defaults = aws("getDefaultTags").getDefaultTagsOutput({}, { parent });
     return pulumi
         .all([defaults, pulumi.output<typeof tags | undefined>(tags)])

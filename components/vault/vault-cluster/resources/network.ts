@@ -1,10 +1,8 @@
 /** Creates the security groups and rules for VaultCluster's load balancer and nodes. */
 import type * as pulumi from "@pulumi/pulumi";
-import type { SecurityGroup } from "@pulumi/aws/ec2/securityGroup";
 import { CLIENT_RULE_PREFIX, EGRESS_RULE_PREFIX, METRICS_RULE_PREFIX } from "../access";
 import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
-import type { ClusterPlan } from "../plan";
 import { PORTS } from "../node/settings";
 import type { ClusterContext } from "../context";
 import type { DeclareLater } from "../../../shared/gate-component";
@@ -14,13 +12,6 @@ import { createLabelAliases } from "../../../shared/children/labels";
 import { nameOutputRanges, namePlainRanges, type RangeList, type RangeRule } from "./range-rules";
 
 const HTTPS_PORT = 443;
-
-export interface Network {
-    readonly balancer: SecurityGroup;
-    readonly node: SecurityGroup;
-    /** The rules, which must exist for as long as any node runs. */
-    readonly rules: Children;
-}
 
 /** The source of an ingress rule, or the destination of an egress rule. */
 type Peer = { readonly group: pulumi.Input<string> } | { readonly cidr: pulumi.Input<string> };
@@ -65,22 +56,17 @@ const EGRESS: Opening = {
     description: "AWS, and the server program",
 };
 
-/** Creates both security groups and all their rules. Any traffic that no rule allows is blocked. */
+/** Creates both security groups and all their rules. The rules must exist for as long as any node runs. */
 export function createNetwork(
     context: ClusterContext,
-    args: ClusterSettings & { readonly vpcId: pulumi.Input<string> },
-    plan: ClusterPlan,
+    vpcId: pulumi.Input<string>,
     declareLater: DeclareLater,
-): Network {
-    const { SecurityGroup } = aws("ec2/securityGroup");
-    const createSecurityGroup = (suffix: string, description: string): SecurityGroup =>
-        new SecurityGroup(
+) {
+    const { args, plan } = context;
+    const createSecurityGroup = (suffix: string, description: string) =>
+        new (aws("ec2/securityGroup").SecurityGroup)(
             `${context.name}-${suffix}`,
-            {
-                description,
-                vpcId: args.vpcId,
-                tags: { ...context.tags, Name: `${plan.settings.clusterName}-${suffix}` },
-            },
+            { description, vpcId, tags: { ...context.tags, Name: `${plan.settings.clusterName}-${suffix}` } },
             { parent: context.parent },
         );
     const balancer = createSecurityGroup("balancer-access", "The balancer of the Vault cluster");
@@ -97,7 +83,7 @@ export function createNetwork(
             ...listGroupRules(context, opening, securityGroups).map(declare),
         ];
     };
-    const rules = [
+    const rules: Children = [
         ...open(CLIENTS, args.clients),
         ...listInnerRules(args, { balancer: balancer.id, node: node.id }).map(declare),
         ...(args.telemetry ? open(SCRAPERS, args.telemetry) : []),

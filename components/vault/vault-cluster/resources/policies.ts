@@ -9,6 +9,7 @@ import {
     keyAdminStatement,
     policyDocument,
     SEAL_ACTIONS,
+    allow,
     type ArnScope,
     type PolicyDocument,
 } from "../../../shared/aws/policies";
@@ -68,19 +69,9 @@ export function buildNodePolicy(scope: ArnScope, resources: NodeResources): Poli
     const groupArn = `arn:${partition}:autoscaling:${region}:${account}:autoScalingGroup:*:autoScalingGroupName/${resources.autoScalingGroupName}`;
     return policyDocument([
         // Neither action supports resource-level permissions.
-        {
-            Sid: "FindPeers",
-            Effect: "Allow",
-            Action: ["autoscaling:DescribeAutoScalingInstances", "ec2:DescribeInstances"],
-            Resource: ["*"],
-        },
-        { Sid: "Seal", Effect: "Allow", Action: SEAL_ACTIONS, Resource: [resources.kmsKeyArn] },
-        {
-            Sid: "TlsFiles",
-            Effect: "Allow",
-            Action: ["secretsmanager:GetSecretValue"],
-            Resource: [resources.tlsSecretArn],
-        },
+        allow("FindPeers", ["autoscaling:DescribeAutoScalingInstances", "ec2:DescribeInstances"], ["*"]),
+        allow("Seal", SEAL_ACTIONS, [resources.kmsKeyArn]),
+        allow("TlsFiles", ["secretsmanager:GetSecretValue"], [resources.tlsSecretArn]),
         {
             Sid: "NodeService",
             Effect: "Allow",
@@ -101,12 +92,7 @@ export function buildNodePolicy(scope: ArnScope, resources: NodeResources): Poli
         },
         // An SSM agent that is denied this takes the account's Default Host Management role, which allows sessions.
         // On its own, the action opens no channel (docs/adr/0044).
-        {
-            Sid: "NoDefaultHostManagement",
-            Effect: "Allow",
-            Action: ["ssm:UpdateInstanceInformation"],
-            Resource: ["*"],
-        },
+        allow("NoDefaultHostManagement", ["ssm:UpdateInstanceInformation"], ["*"]),
     ]);
 }
 

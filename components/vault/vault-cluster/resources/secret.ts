@@ -1,6 +1,5 @@
 /** Stores the TLS files of VaultCluster's nodes in Secrets Manager, where nodes fetch them at boot and for renewal. */
 import * as pulumi from "@pulumi/pulumi";
-import type { Secret } from "@pulumi/aws/secretsmanager/secret";
 import { TlsFilesCheck } from "../../../../provider/vault/classes/tls-files-check";
 import { derivePublicKeyPem } from "../../../../provider/vault/nodes/tls-files";
 import {
@@ -8,26 +7,24 @@ import {
     normaliseNodePrivateKey,
     normaliseNodeChain,
 } from "../../../../provider/vault/nodes/tls-pem";
-import type { VaultClusterArgs } from "../args";
 import { aws } from "../aws";
-import type { ComponentContext } from "../../../shared/children/context";
 import { nameInputs } from "../../../../provider/engine/classes/dynamic";
-
-export interface TlsSecret {
-    readonly secret: Secret;
-    /** The secret's value. It must exist before a node boots, or the node has no certificate. */
-    readonly version: pulumi.Resource;
-}
+import type { InputGate } from "../../../shared/pulumi/guard";
+import type { ClusterContext } from "../context";
 
 /** How long a deleted secret can be restored. */
 const RECOVERY_WINDOW_DAYS = 30;
 
-/** Creates the secret. Its value is the JSON `{"certificate", "privateKey", "authorities"}`, each in PEM. */
+/**
+ * Creates the secret, and its version, without which a node cannot boot. The value is the JSON
+ * `{"certificate", "privateKey", "authorities"}`, each in PEM.
+ */
 export function createTlsSecret(
-    context: ComponentContext,
-    { tls, serverName }: Pick<VaultClusterArgs, "tls" | "serverName">,
+    context: ClusterContext,
     kmsKeyArn: pulumi.Output<string>,
-): TlsSecret {
+    afterCheck: InputGate,
+) {
+    const { tls, serverName } = context.args;
     const secret = new (aws("secretsmanager/secret").Secret)(
         `${context.name}-tls`,
         {
@@ -39,7 +36,8 @@ export function createTlsSecret(
         { parent: context.parent },
     );
     const privateKey = pulumi.secret(tls.privateKey);
-    const { certificate, authorities } = tls;
+    // The nodes get no new files before the check has passed.
+    const [certificate, authorities] = [afterCheck(tls.certificate), tls.authorities];
     // Validates the TLS files. The secret's version depends on this check, so invalid files are never stored.
     const tlsCheck = new TlsFilesCheck(
         `${context.name}-tls-check`,

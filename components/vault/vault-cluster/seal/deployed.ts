@@ -3,8 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isObject } from "../../../shared/arguments/type-guards";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
-import type { VaultClusterArgs } from "../args";
+import { findOutputs, type DeployedChild } from "../../../shared/state/find-deployment";
 import type { ClusterContext } from "../context";
 import type { ExistingCluster } from "../existing-cluster";
 import { SEAL_KEY_TAG } from "../../seal-key-tag";
@@ -12,11 +11,11 @@ import { checkNewReplica } from "./replicas";
 import { checkSealChange, type DeployedSeal } from "./rules";
 
 /** @param otherArn the key of the running nodes, or the one to adopt, for a stack that has none */
-export function findDeployedSeal(
+function findDeployedSeal(
     children: readonly DeployedChild[],
     otherArn: string | undefined,
 ): DeployedSeal | undefined {
-    const readOutputs = (name: string) => children.find(({ suffix }) => suffix === name)?.outputs ?? {};
+    const readOutputs = (name: string) => findOutputs(children, name) ?? {};
     const replicas = children.flatMap(({ type, suffix, urn }) =>
         type === "aws:kms/replicaKey:ReplicaKey" ? [{ region: suffix.replace(/^key-/, ""), urn }] : [],
     );
@@ -33,17 +32,17 @@ export function findDeployedSeal(
  * @throws PortcullisError `InvalidInput` if `seal` would replace it, drop a replica, or create one that exists
  */
 export async function inspectSeal(
-    { name, parent, readChildren }: ClusterContext,
-    { seal = {}, adopt, adoptKeyArn }: VaultClusterArgs,
+    { name, args, parent, readChildren }: ClusterContext,
     { group }: ExistingCluster,
 ): Promise<DeployedSeal | undefined> {
+    const { seal, adopt, adoptKeyArn } = args;
     const deployed = findDeployedSeal(await readChildren(), adoptKeyArn ?? group?.settings?.kmsKeyArn);
     if (deployed === undefined) return undefined;
-    const { kmsKeyArn, replicaRegions } = seal;
+    const { kmsKeyArn, replicaRegions } = seal ?? {};
     const givenKey =
         kmsKeyArn === undefined ? undefined : { arn: await valueIfKnown(pulumi.output(kmsKeyArn)) };
     throwIfFailures("VaultCluster", name, checkSealChange(deployed, { givenKey, replicaRegions }));
-    if (adopt !== true && adoptKeyArn === undefined) {
+    if (!adopt && adoptKeyArn === undefined) {
         const known = [deployed.arn.split(":")[3], ...deployed.replicas.map(({ region }) => region)];
         const added = (replicaRegions ?? []).filter((region) => !known.includes(region));
         const failures = await Promise.all(

@@ -5,7 +5,6 @@ import type { CheckFailure } from "../../../../provider/engine/resource";
 import { failLookup, ignoreNotFound, parseKmsKeyId } from "../../../shared/aws/adoption";
 import type { ArnScope } from "../../../shared/aws/policies";
 import { withMockFallback } from "../../../shared/pulumi/mock-fallback";
-import type { ClusterSettings } from "../schema";
 import { aws } from "../aws";
 import type { ClusterContext } from "../context";
 import { buildReplicaPolicy } from "./policies";
@@ -16,8 +15,7 @@ export const DELETION_WINDOW_DAYS = 30;
 
 /** Returns the replicas' ARNs by region. */
 export function createReplicas(
-    { name, parent, tags, protection }: ClusterContext,
-    { seal, sealUsers }: ClusterSettings,
+    { name, parent, tags, protection, args: { seal, sealUsers } }: ClusterContext,
     arnScope: pulumi.Output<ArnScope>,
     primary: Key,
 ): pulumi.Output<Record<string, string>> {

@@ -1,5 +1,5 @@
 /** Creates the NodeRelease resource, which shows in a preview that VaultCluster's running nodes will be replaced. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { GetAmiResult } from "@pulumi/aws/ec2/getAmi";
 import { canonicalJson } from "../../../../provider/shared/canonical-json";
@@ -39,7 +39,7 @@ export interface NodePlacement {
 
 /** Returns the first 16 hex digits of the SHA-256 of plain data. */
 export function shortDigest(data: object): string {
-    return createHash("sha256").update(canonicalJson(data)).digest("hex").slice(0, 16);
+    return hash("sha256", canonicalJson(data)).slice(0, 16);
 }
 
 /** Returns a digest of the nodes' user data and volume settings. Callers track the image separately. */

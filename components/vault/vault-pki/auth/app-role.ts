@@ -6,11 +6,12 @@ import { registerNamespace } from "../../namespaces";
 import type { AppRoleProperty } from "../schema";
 import type { AppRoleArgs } from "../args";
 import { normalizeBoundCidrs } from "./cidrs";
-import { createPolicy } from "./create-policy";
 import { declareSecretId } from "./former-secret-ids";
 import type { PkiContext } from "../context";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
+import { createPolicy } from "../takeover";
+import { applyTakeover } from "../transforms";
 
 /** The values that a client needs to sign in. They never include the secret id itself. */
 export interface AppRoleAccess {
@@ -29,15 +30,6 @@ export interface AppRoleAccess {
     readonly secretIdAccessor: pulumi.Output<string>;
     /** When the secret id expires, for example "2027-03-01T12:00:00Z"; undefined if it never does. */
     readonly secretIdEnd: pulumi.Output<string | undefined>;
-}
-
-export interface AppRoleOptions {
-    /** The name of the VaultPki argument that configures the AppRole, for example "certManager". */
-    readonly property: AppRoleProperty;
-    readonly settings: AppRoleSettings;
-    readonly boundCidrs: AppRoleArgs["boundCidrs"];
-    /** Path of the auth method. */
-    readonly backend: string;
 }
 
 /** Returns the suffix of the resource names of the AppRole that the argument `property` configures. */
@@ -71,19 +63,21 @@ function buildSecretIdFields({ wrappingTtl, secretIdTtl, secretIdGeneration }: A
     };
 }
 
-/**
- * Creates the policy, role and secret id. `chain` orders the writes to Vault, and `takeover` imports objects that already
- * exist.
- */
-export function createAppRole(name: string, options: AppRoleOptions, context: PkiContext): AppRoleAccess {
-    const { chain, takeover } = context;
+/** Creates the policy, role and secret id, if the program has the argument `property`. */
+export function createAppRole(
+    context: PkiContext,
+    property: AppRoleProperty,
+    boundCidrs: AppRoleArgs["boundCidrs"] = [],
+): AppRoleAccess | undefined {
+    const { name, chain, takeover } = context;
     const { approle } = loadVault();
-    const { property, settings, backend } = options;
+    const { [property]: settings, authMount: backend } = context.settings;
+    if (settings === undefined) return undefined;
     const suffix = getAppRoleSuffix(property);
     const boundRanges = pulumi
-        .output(options.boundCidrs)
+        .output(boundCidrs)
         .apply((cidrs) => normalizeBoundCidrs(cidrs, `${property}.boundCidrs`));
-    const policy = createPolicy(name, `${suffix}-policy`, context);
+    const policy = createPolicy(context, `${suffix}-policy`);
     const role = chain.create(
         approle.AuthBackendRole,
         `${name}-${suffix}`,
@@ -95,7 +89,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
             tokenBoundCidrs: boundRanges.apply(({ forTokens }) => [...forTokens]),
             tokenPolicies: [withoutDependencies(policy.name)],
         },
-        takeover.importOptions(property),
+        applyTakeover(takeover, property),
     );
     const plan = {
         property,
@@ -111,7 +105,7 @@ export function createAppRole(name: string, options: AppRoleOptions, context: Pk
         withWrappedAccessor: true,
         ...buildSecretIdFields(settings),
     };
-    const { secretId, record } = declareSecretId(name, plan, context, (ended) =>
+    const { secretId, record } = declareSecretId(context, plan, (ended) =>
         chain.add(
             (opts) =>
                 new approle.AuthBackendRoleSecretId(`${name}-${suffix}-secret-id`, secretIdArgs, {

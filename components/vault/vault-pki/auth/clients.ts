@@ -1,62 +1,35 @@
 /** Creates what VaultPki's clients need to sign in: AppRoles, or only policies for those that sign in by JWT. */
 import { invalidInput } from "../../../../provider/shared/errors";
 import type { PkiContext } from "../context";
-import type { VaultPkiSettings } from "../settings";
-import { type AppRoleAccess, type AppRoleOptions, createAppRole } from "./app-role";
+import { createAppRole } from "./app-role";
 import { declareAuthMount, releaseAuthMount } from "./auth-mount";
 import { DRILL_CIDRS } from "./cidrs";
 import { withSecretIdExpiry } from "./secret-id-expiry";
-import { createCanaryMount, type SnapshotAccess } from "./snapshot-role";
-import { createWorkloadRoles, type PkiWorkloadRoles } from "./workload-roles";
-import type { AppRoleProperty, ParsedPkiArgs } from "../schema";
+import { createCanaryMount } from "./snapshot-role";
+import { createWorkloadRoles } from "./workload-roles";
+import type { ParsedPkiArgs } from "../schema";
 import { quoteArgument } from "../../../../provider/shared/text/naming";
+import { createInputGate } from "../../../shared/pulumi/guard";
 
-export interface Clients {
-    readonly approles: {
-        readonly certManager?: AppRoleAccess;
-        readonly snapshot: SnapshotAccess | undefined;
-        readonly drill: AppRoleAccess | undefined;
-    };
-    readonly workloadRoles: Partial<PkiWorkloadRoles>;
-    /** Resolves once an auth mount that is no longer managed has been declared, so that Pulumi does not delete it. */
-    readonly authMountReleased: Promise<void> | undefined;
-}
-
-export function createClients(
-    name: string,
-    args: ParsedPkiArgs,
-    settings: VaultPkiSettings,
-    context: PkiContext,
-): Clients {
-    const parent = context.takeover.component;
-    const { certManager, snapshot, drill, canaryMount } = settings;
-    const managesAuthMount = args.enableAuthMount;
-    if (managesAuthMount && (certManager ?? snapshot ?? drill)) declareAuthMount(name, settings, context);
-    const authMountReleased = managesAuthMount
-        ? undefined
-        : releaseAuthMount(name, parent, context.readChildren);
-    const createRole = (property: AppRoleProperty, boundCidrs: AppRoleOptions["boundCidrs"] = []) => {
-        const role = settings[property];
-        if (role === undefined) return undefined;
-        const options = { property, settings: role, boundCidrs, backend: settings.authMount };
-        return { options, access: createAppRole(name, options, context) };
-    };
-    const certManagerRole = createRole("certManager", args.certManager?.boundCidrs);
-    if (canaryMount !== undefined) createCanaryMount(name, canaryMount, context);
-    const snapshotRole = createRole("snapshot", args.snapshot?.boundCidrs);
-    const drillRole = createRole("drill", DRILL_CIDRS);
-    const workloadRoles = args.workloads && createWorkloadRoles(name, args.workloads, context);
-    // `withSecretIdExpiry` asks Vault when a secret id expires. These lookups come last in the chain, so that a failed
-    // lookup does not block the creation of anything else.
-    const [certManagerAccess, snapshotAccess, drillAccess] = [certManagerRole, snapshotRole, drillRole].map(
-        (role) => role && withSecretIdExpiry(name, role.access, role.options, context),
-    );
+/** `afterRelease` waits until an auth mount that is no longer managed has been declared, so that Pulumi keeps it. */
+export function createClients(context: PkiContext, args: ParsedPkiArgs) {
+    const { certManager, snapshot, drill, canaryMount } = context.settings;
+    if (args.enableAuthMount && (certManager ?? snapshot ?? drill)) declareAuthMount(context);
+    const released = args.enableAuthMount ? Promise.resolve() : releaseAuthMount(context);
+    const certManagerRole = createAppRole(context, "certManager", args.certManager?.boundCidrs);
+    if (canaryMount !== undefined) createCanaryMount(context, canaryMount);
+    const snapshotRole = createAppRole(context, "snapshot", args.snapshot?.boundCidrs);
+    const drillRole = createAppRole(context, "drill", DRILL_CIDRS);
+    const workloadRoles = args.workloads ? createWorkloadRoles(context, args.workloads) : {};
+    // These lookups come last in the chain, so that a failed one does not block the creation of anything else.
+    const certManagerAccess = withSecretIdExpiry(context, "certManager", certManagerRole);
+    const snapshotAccess = withSecretIdExpiry(context, "snapshot", snapshotRole);
     const approles = {
         ...(certManagerAccess && { certManager: certManagerAccess }),
         snapshot: snapshot && snapshotAccess && { ...snapshotAccess, canaryMount: snapshot.canaryMount },
-        drill: drillAccess,
+        drill: withSecretIdExpiry(context, "drill", drillRole),
     };
-    return { approles, workloadRoles: workloadRoles ?? {}, authMountReleased };
+    return { approles, workloadRoles, afterRelease: createInputGate(released) };
 }
 
 /**

@@ -7,6 +7,7 @@ import { formatDestroyCommand, readGeneration, type SecretIds } from "../../../.
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { ResourceChain } from "../../../shared/pulumi/chain";
 import { inform } from "../../../shared/pulumi/warn";
+import { findOutputs } from "../../../shared/state/find-deployment";
 import { toError } from "../../ownership/claims";
 import type { AppRoleProperty } from "../schema";
 import type { PkiContext } from "../context";
@@ -43,14 +44,13 @@ interface Survey extends SecretIds {
  * `record` is for the component's outputs. It is undefined until Vault's list has been read once.
  */
 export function declareSecretId(
-    name: string,
-    plan: SecretIdPlan,
     context: PkiContext,
+    plan: SecretIdPlan,
     declare: (ended: Promise<pulumi.Resource[]>) => Vault.approle.AuthBackendRoleSecretId,
 ): { secretId: Vault.approle.AuthBackendRoleSecretId; record: Promise<SecretIds | undefined> } {
-    const { guard, takeover, lastUpdate } = context;
+    const { name, parent, guard, lastUpdate } = context;
     const { property, suffix, role, path } = plan;
-    const startAfter = (first: pulumi.Resource) => new ResourceChain(takeover.component, first);
+    const startAfter = (first: pulumi.Resource) => new ResourceChain(parent, first);
     const destroy = (accessors: readonly string[], chain: ResourceChain): pulumi.Resource[] =>
         accessors.map((accessor) => {
             const args = {
@@ -96,7 +96,7 @@ export function declareSecretId(
         for (const { accessor } of isNew ? former : [])
             inform(
                 `${name}: ${nameProperty(property)}: The AppRole gets a new secret id${older.length > 0 ? ", which ends all before the last" : ""}. Once its clients have it, end this former one: ${formatDestroyCommand(survey, accessor)}`,
-                takeover.component,
+                parent,
             );
         if (failure !== undefined && (await lastUpdate).secretIds?.[property] === undefined) return undefined;
         return {
@@ -172,7 +172,7 @@ async function surveySecretIds(
         readChildren(),
         lastUpdate,
     ]);
-    const stored = children.find((child) => child.suffix === suffix)?.outputs;
+    const stored = findOutputs(children, suffix);
     const previous = approles?.[property];
     const storedAccessor = stored?.wrappingAccessor;
     const newest = typeof storedAccessor === "string" ? storedAccessor : previous?.secretIdAccessor;

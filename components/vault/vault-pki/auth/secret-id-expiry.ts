@@ -1,22 +1,25 @@
 /** Looks up when an AppRole's secret id expires, and warns in previews and updates as that time approaches. */
 import * as pulumi from "@pulumi/pulumi";
 import type { PkiContext } from "../context";
-import { getAppRoleSuffix, type AppRoleAccess, type AppRoleOptions } from "./app-role";
+import { getAppRoleSuffix, type AppRoleAccess } from "./app-role";
 import type { AppRoleSettings } from "../settings";
 import { loadVault } from "../vault";
 import { nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
+import { DAY_MS } from "../../../../provider/shared/duration";
+import type { AppRoleProperty } from "../schema";
 
 /** How long before the expiry warnings start. Short-lived secret ids use a third of their lifetime instead. */
-const WARNING_PERIOD_MS = 30 * 86_400_000;
+const WARNING_PERIOD_MS = 30 * DAY_MS;
 
 /** Returns `access` with `secretIdEnd` set to the expiry time, or unchanged if the secret id never expires. */
 export function withSecretIdExpiry(
-    name: string,
-    access: AppRoleAccess,
-    { property, settings }: AppRoleOptions,
-    { chain, warn }: PkiContext,
-): AppRoleAccess {
-    if (settings.secretIdTtl === 0) return access;
+    context: PkiContext,
+    property: AppRoleProperty,
+    access: AppRoleAccess | undefined,
+) {
+    const { name, chain, warn } = context;
+    const settings = context.settings[property];
+    if (access === undefined || settings === undefined || settings.secretIdTtl === 0) return access;
     // Vault's lookup is a POST, so it is declared as an Endpoint resource that only writes.
     const lookupArgs = {
         path: `auth/${access.path}/role/${access.roleName}/secret-id-accessor/lookup`,

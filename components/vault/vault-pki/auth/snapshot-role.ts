@@ -5,6 +5,8 @@ import { CANARY_DESCRIPTION } from "../existing/survey";
 import { loadVault } from "../vault";
 import { locatePage } from "../../../../provider/shared/manual";
 import { spellArgument } from "../../../../provider/shared/text/naming";
+import { markAsOwned } from "../takeover";
+import { applyTakeover } from "../transforms";
 
 /** The values that a client needs to sign in and take snapshots. */
 export interface SnapshotAccess extends AppRoleAccess {
@@ -13,18 +15,16 @@ export interface SnapshotAccess extends AppRoleAccess {
 }
 
 /** Creates the canary's mount. It is safe to delete, as every snapshot rewrites the canary. */
-export function createCanaryMount(name: string, path: string, context: PkiContext): void {
-    const { Mount } = loadVault();
-    // `chain` creates resources one at a time. `takeover` imports objects that already exist in Vault.
-    const { chain, takeover } = context;
+export function createCanaryMount(context: PkiContext, path: string): void {
+    const { name, chain, takeover } = context;
     const mountArgs = {
         type: "kv",
         path,
         // KV version 1 keeps no history, which would otherwise grow with every snapshot.
         options: { version: "1" },
-        description: takeover.markAsOwned(CANARY_DESCRIPTION),
+        description: markAsOwned(context, CANARY_DESCRIPTION),
     };
-    chain.create(Mount, `${name}-canary`, mountArgs, takeover.importOptions("canaryMount"));
+    chain.create(loadVault().Mount, `${name}-canary`, mountArgs, applyTakeover(takeover, "canaryMount"));
 }
 
 /** Returns the warning for a snapshot role outside the root namespace, the only one that has `sys/storage`. */

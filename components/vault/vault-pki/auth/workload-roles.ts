@@ -3,8 +3,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import { buildServiceAccountName } from "../../vault-backup/jobs/names";
 import type { PkiContext } from "../context";
 import { DRILL_CIDRS } from "./cidrs";
-import { createPolicy } from "./create-policy";
 import type { ParsedPkiArgs } from "../schema";
+import { createPolicy } from "../takeover";
 
 /** A service account and what it may do: one of the `roles` of VaultAccess's `workloads`. */
 export interface PkiWorkloadRole {
@@ -42,36 +42,23 @@ export function getWorkloadPolicySuffix(role: RoleName): string {
 
 /** The policies are separate from those of the AppRoles, so that removing an AppRole does not touch them. */
 export function createWorkloadRoles(
-    name: string,
-    { certManager, backup, boundCidrs }: NonNullable<ParsedPkiArgs["workloads"]>,
     context: PkiContext,
+    { certManager, backup, boundCidrs }: NonNullable<ParsedPkiArgs["workloads"]>,
 ): Partial<PkiWorkloadRoles> {
-    const createPolicies = (role: RoleName): pulumi.Output<string[]> =>
-        createPolicy(name, getWorkloadPolicySuffix(role), context).name.apply((policyName) => [policyName]);
-    const networks = boundCidrs === undefined ? {} : { boundCidrs };
-    const sign = {
-        namespace: certManager.namespace,
-        serviceAccount: certManager.serviceAccount,
-        policies: createPolicies("sign"),
-        ...LIFETIMES,
-        ...networks,
+    const createRole = (role: RoleName, namespace: string, serviceAccount: string, cidrs = boundCidrs) => {
+        const policies = createPolicy(context, getWorkloadPolicySuffix(role)).name.apply((name) => [name]);
+        return { namespace, serviceAccount, policies, ...LIFETIMES, ...(cidrs && { boundCidrs: cidrs }) };
     };
+    const sign = createRole("sign", certManager.namespace, certManager.serviceAccount);
     if (backup === undefined) return { sign };
     return {
         sign,
-        snapshot: {
-            namespace: backup.namespace,
-            serviceAccount: buildServiceAccountName(backup.name, "save"),
-            policies: createPolicies("snapshot"),
-            ...LIFETIMES,
-            ...networks,
-        },
-        drill: {
-            namespace: backup.namespace,
-            serviceAccount: buildServiceAccountName(backup.name, "drill"),
-            policies: createPolicies("drill"),
-            ...LIFETIMES,
-            boundCidrs: DRILL_CIDRS,
-        },
+        snapshot: createRole("snapshot", backup.namespace, buildServiceAccountName(backup.name, "save")),
+        drill: createRole(
+            "drill",
+            backup.namespace,
+            buildServiceAccountName(backup.name, "drill"),
+            DRILL_CIDRS,
+        ),
     };
 }

@@ -4,24 +4,15 @@ import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import { normaliseListFolder } from "../../../../provider/pki/offline/list-address";
 import type { KeyAlgorithm } from "../../../../provider/pki/x509/keys";
 import type { SignIssuer } from "../../../pki/offline-authority/development";
-import type { ResourceChain } from "../../../shared/pulumi/chain";
-import type { PkiContext, Retention } from "../context";
+import type { PkiContext } from "../context";
 import { AUTHORITY_DESCRIPTION } from "../existing/survey";
 import { deriveIssuerName, type ValidatedIssuer } from "./issuer";
-import type { VaultPkiSettings } from "../settings";
-import { declareSignedIssuer, type SignedIssuer } from "./signed-issuer";
-import type { TransformOptions } from "../transforms";
+import { declareSignedIssuer } from "./signed-issuer";
+import { applyTakeover } from "../transforms";
 import { loadVault } from "../vault";
 import { withoutDependencies } from "../../../shared/pulumi/output-dependencies";
-
-export interface Authority {
-    /** The CSR for the CA's newest key, PEM. */
-    readonly request: pulumi.Output<string>;
-    /** The Vault provider's namespace; "" for the root namespace. */
-    readonly namespace: pulumi.Output<string>;
-    /** Undefined until the user supplies the signed certificate. */
-    readonly issuer: SignedIssuer | undefined;
-}
+import { markAsOwned, reuseKey } from "../takeover";
+import { formatNamespaceWarning } from "../auth/snapshot-role";
 
 const KEY_SPECS: Readonly<Record<KeyAlgorithm, { readonly keyType: string; readonly keyBits: number }>> = {
     "EC-P256": { keyType: "ec", keyBits: 256 },
@@ -34,15 +25,9 @@ const KEY_SPECS: Readonly<Record<KeyAlgorithm, { readonly keyType: string; reado
 /** A changed CSR would replace the key, so changes to these inputs only apply to the next generation of key. */
 const FIXED_REQUEST_INPUTS = ["commonName", "organization", "country", "keyType", "keyBits"];
 
-export function createAuthority(
-    name: string,
-    settings: VaultPkiSettings,
-    context: PkiContext,
-    validatedIssuer: ValidatedIssuer | undefined,
-    signIssuer: SignIssuer | undefined,
-): Authority {
-    // `chain` creates resources one at a time. `takeover` imports objects that exist in Vault but not in state.
-    const { chain, takeover, warn } = context;
+/** Returns the CSR for the newest key, the provider's namespace, and the issuer once it is signed. */
+export function createAuthority(context: PkiContext, signIssuer: SignIssuer | undefined) {
+    const { name, settings, issuer: validatedIssuer, chain, takeover, warn } = context;
     const { Mount, pkisecret } = loadVault();
     const { mount: mountPath, leafLifetime } = settings;
     const retention = { retainOnDelete: settings.keepOnDestroy };
@@ -55,14 +40,14 @@ export function createAuthority(
         {
             type: "pki",
             path: mountPath,
-            description: takeover.markAsOwned(description),
+            description: markAsOwned(context, description),
             // The mount's maximum lease limits every certificate that it issues, whatever the role allows.
             defaultLeaseTtlSeconds: leafLifetime,
             maxLeaseTtlSeconds: leafLifetime,
         },
         // Replace the mount if its path changes. Otherwise the provider would move the mount with its keys, and the new
         // path's CSRs would fail, because their key names would be taken.
-        { ...retention, replaceOnChanges: ["path"], ...takeover.importOptions("mount") },
+        { ...retention, replaceOnChanges: ["path"], ...applyTakeover(takeover, "mount") },
     );
     const address = pulumi.output(settings.address).apply((text) => new URL(text).origin);
     const namespace = mount.urn.apply(() => context.namespace.path);
@@ -77,7 +62,7 @@ export function createAuthority(
             ? undefined
             : pulumi.output(settings.revocationUrl).apply((url) => normaliseListFolder(url).slice(0, -1));
     const mountUrls = { path: buildMountUrl(address), aiaPath: buildMountUrl(proxy ?? address) };
-    configureMount(name, mountUrls, mountPath, chain, { ...retention, ...context.namespace.guardOptions });
+    configureMount(context, mountUrls);
     // A generation numbers one of the CA's keys. The list has the current one first, then the previous one, if any.
     const requests = settings.generations.map((generation) =>
         chain.create(
@@ -96,7 +81,7 @@ export function createAuthority(
             {
                 ...retention,
                 ignoreChanges: FIXED_REQUEST_INPUTS,
-                ...takeover.csrOptions(mountPath, `generation-${generation}`),
+                ...reuseKey(context, `generation-${generation}`),
             },
         ),
     );
@@ -105,7 +90,11 @@ export function createAuthority(
     const csrs = validatedIssuer && requests.map(({ csr }) => csr);
     const signed =
         validatedIssuer ?? (signIssuer && describeDevelopmentIssuer(signIssuer(currentRequest.csr)));
-    const issuer = signed && declareSignedIssuer(name, pulumi.output(signed), csrs, settings, context);
+    const issuer = signed && declareSignedIssuer(context, pulumi.output(signed), csrs);
+    namespace.apply((path) => {
+        if (path !== "" && settings.canaryMount !== undefined)
+            warn(formatNamespaceWarning(path, settings.snapshot !== undefined));
+    });
     return { request: currentRequest.csr, namespace, issuer };
 }
 
@@ -124,12 +113,12 @@ function describeDevelopmentIssuer(certificates: ReturnType<SignIssuer>): pulumi
 
 /** Configures URLs, CRLs and tidying. This precedes any issuance, as URLs cannot be added to a certificate later. */
 function configureMount(
-    name: string,
-    mountUrls: Readonly<Record<"path" | "aiaPath", pulumi.Output<string>>>,
-    backend: string,
-    chain: ResourceChain,
-    options: Retention & TransformOptions,
+    context: PkiContext,
+    mountUrls: Record<"path" | "aiaPath", pulumi.Output<string>>,
 ): void {
+    const { name, chain, settings, namespace } = context;
+    const backend = settings.mount;
+    const options = { retainOnDelete: settings.keepOnDestroy, ...namespace.guardOptions };
     const { pkisecret } = loadVault();
     chain.create(pkisecret.BackendConfigCluster, `${name}-cluster`, { backend, ...mountUrls }, options);
     const urlArgs = {

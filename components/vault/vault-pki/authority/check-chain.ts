@@ -2,7 +2,6 @@
  * Keeps VaultPki from moving to a chain that the stack's clients refuse: a revoked one, or one below a root that they do
  * not trust. OfflineAuthority checks the chain that is deployed already.
  */
-import type * as pulumi from "@pulumi/pulumi";
 import { chainHistorySchema, joinChain } from "../../../../provider/pki/replaced-chains";
 import { summarizeTrust, trustRecordSchema, type RecordedTrust } from "../../../../provider/pki/trust-record";
 import {
@@ -23,14 +22,14 @@ import { throwIfFailures } from "../../../../provider/shared/invalid-args";
 import { nameArgument, nameComponent, withNaming } from "../../../../provider/shared/text/naming";
 import { isPluginProcess } from "../../../../provider/engine/classes/plugin";
 import { listRegisteredTrust } from "../../../pki/stack-trust";
-import type { DeployedContext } from "../../../shared/children/context";
+import type { DeployedContext, ComponentContext } from "../../../shared/children/context";
 import { inform } from "../../../shared/pulumi/warn";
+import { findOutputs } from "../../../shared/state/find-deployment";
 import type { ValidatedIssuer } from "./issuer";
 
 /** Resolves to whether the root is a new one that no OfflineAuthority vouches for, which the lock-out check refuses. */
 export function checkNewChain(
-    component: pulumi.Resource,
-    { kind, name, guard, readChildren, readResources }: DeployedContext,
+    { kind, name, parent, guard, readChildren, readResources }: ComponentContext & DeployedContext,
     { certificate, parents }: ValidatedIssuer,
 ): Promise<boolean> {
     return guard(async () => {
@@ -38,16 +37,14 @@ export function checkNewChain(
             const record = trustRecordSchema.safeParse(outputs).data;
             return record === undefined ? [] : { ...record, owner: urn.replace(/-\d+$/, "") };
         });
-        const child = (await readChildren()).find(({ suffix }) => suffix === "certificates");
-        const deployed = parseBundle(
-            joinChain(chainHistorySchema.safeParse(child?.outputs).data?.certificates ?? {}),
-        );
+        const history = chainHistorySchema.safeParse(findOutputs(await readChildren(), "certificates")).data;
+        const deployed = parseBundle(joinChain(history?.certificates ?? {}));
         const added = parseBundle(certificate + parents.intermediate).filter(
             (candidate) => !includesCertificate(deployed, candidate),
         );
         throwIfFailures(kind, name, findRevoked(added, records));
         const note = describeNewIssuer(deployed[0], parseCertificate(certificate));
-        if (note !== undefined) inform(`${name}: ${note}`, component);
+        if (note !== undefined) inform(`${name}: ${note}`, parent);
 
         const [oldRoot, root] = [deployed.at(-1), parseCertificate(parents.root)];
         if (oldRoot === undefined || isSameAuthority(oldRoot, root)) return false;

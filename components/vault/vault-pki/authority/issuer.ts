@@ -14,6 +14,7 @@ import {
 import { findCertificateBlocks } from "../../../../provider/pki/x509/pem";
 import { invalidInput } from "../../../../provider/shared/errors";
 import { nameOutput, nameProperty, spellArgument } from "../../../../provider/shared/text/naming";
+import { DAY_MS } from "../../../../provider/shared/duration";
 import type { SignedIssuerArgs } from "../args";
 import { isDeclaredRoot } from "../../../pki/certificate-warnings";
 
@@ -136,7 +137,7 @@ export function getSigningEnd(expiry: Date, leafLifetimeSeconds: number): Date {
 /** Warns when the issuer is about to stop signing. */
 function listExpiryWarnings(expiry: Date, leafLifetimeSeconds: number, now: Date): readonly string[] {
     const signsUntil = getSigningEnd(expiry, leafLifetimeSeconds);
-    if (expiry <= now || signsUntil.getTime() - now.getTime() >= WARNING_DAYS * 86_400_000) return [];
+    if (expiry <= now || signsUntil.getTime() - now.getTime() >= WARNING_DAYS * DAY_MS) return [];
     const status =
         signsUntil > now
             ? `The issuer stops signing at ${signsUntil.toISOString()}`

@@ -8,7 +8,6 @@ import { SignedCertificates } from "../../../../provider/pki/classes/signed-cert
 import type { PkiContext } from "../context";
 import type { ValidatedIssuer } from "./issuer";
 import { chooseChains, type IssuerChains } from "./issuer-chains";
-import type { VaultPkiSettings } from "../settings";
 import { LookupGuard } from "../transforms";
 import { loadVault } from "../vault";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
@@ -23,27 +22,21 @@ export interface ChosenChains {
     readonly chains: IssuerChains;
 }
 
-export interface SignedIssuer {
-    /** `<mount>/issuer/<id>` */
-    readonly path: pulumi.Output<string>;
-    /** The chains, for the component's outputs. Resolves once the resources for former issuers' chains are declared. */
-    readonly chains: pulumi.Output<ChosenChains>;
-}
-
-/** @param requests the CSRs in PEM, newest key first. Undefined if the same deployment signs the issuer. */
+/**
+ * Returns the issuer's path, and the chains, which resolve once the resources for former issuers' chains are declared.
+ * @param requests the CSRs in PEM, newest key first. Undefined if the same deployment signs the issuer.
+ */
 export function declareSignedIssuer(
-    name: string,
+    context: PkiContext,
     validated: pulumi.Output<ValidatedIssuer>,
     requests: readonly pulumi.Output<string>[] | undefined,
-    settings: VaultPkiSettings,
-    context: PkiContext,
-): SignedIssuer {
+) {
     const { pkisecret } = loadVault();
-    const { chain } = context;
+    const { name, settings, chain } = context;
     const backend = settings.mount;
     const retention = { retainOnDelete: settings.keepOnDestroy };
     const { intermediate, root } = validated.parents;
-    if (requests !== undefined) checkAgainstRequests(name, validated, requests, settings, context);
+    if (requests !== undefined) checkAgainstRequests(context, validated, requests);
     const { SecretBackendIntermediateSetSigned: SetSigned } = pkisecret;
     const importCertificate = (suffix: string, certificate: pulumi.Output<string>) =>
         chain.create(SetSigned, `${name}-${suffix}`, { backend, certificate }, retention);
@@ -51,11 +44,11 @@ export function declareSignedIssuer(
     const chainImport = importCertificate("chain", pulumi.concat(intermediate, root));
     const issuerImport = importCertificate("signed", validated.certificate);
     // If the lookup of the chains fails, this guard makes the issuer resource fail with the same error.
-    const lookupGuard = new LookupGuard(context.takeover.component);
+    const lookupGuard = new LookupGuard(context.parent);
     const chosenChains = pulumi
         .all([validated, chainImport.urn, issuerImport.urn, chainImport.id, issuerImport.id])
         .apply(([current, chainUrn, issuerUrn]) =>
-            lookUpChains(backend, current, [chainUrn, issuerUrn], context, lookupGuard),
+            lookUpChains(context, current, [chainUrn, issuerUrn], lookupGuard),
         );
     const chainIds = pulumi
         .all([chosenChains, validated.name])
@@ -92,7 +85,7 @@ export function declareSignedIssuer(
         defaultFollowsLatestIssuer: false,
     };
     chain.create(pkisecret.SecretBackendConfigIssuers, `${name}-issuers`, defaultArgs, retention);
-    const formerChainsDeclared = declareFormerChains(name, backend, validated.name, chosenChains, context);
+    const formerChainsDeclared = declareFormerChains(context, validated.name, chosenChains);
     return {
         path: pulumi.interpolate`${backend}/issuer/${issuer.issuerId}`,
         chains: pulumi.output(formerChainsDeclared.then(() => chosenChains)),
@@ -101,11 +94,9 @@ export function declareSignedIssuer(
 
 /** Declares the check that runs before any import, and rejects a certificate that matches none of the CSRs. */
 function checkAgainstRequests(
-    name: string,
+    { name, settings, chain, warn }: PkiContext,
     validated: pulumi.Output<ValidatedIssuer>,
     requests: readonly pulumi.Output<string>[],
-    settings: VaultPkiSettings,
-    { chain, warn }: PkiContext,
 ): void {
     const { root } = validated.parents;
     // Pulumi leaves out a property that resolves to undefined, whatever its type says.
@@ -134,10 +125,9 @@ function checkAgainstRequests(
  * deployment.
  */
 async function lookUpChains(
-    backend: string,
+    { settings: { mount: backend }, lookups, lastUpdate, warn }: PkiContext,
     validated: ValidatedIssuer,
     importUrns: readonly string[],
-    { lookups, lastUpdate, warn }: PkiContext,
     lookupGuard: LookupGuard,
 ): Promise<ChosenChains> {
     const { certificate, parents } = validated;
@@ -163,11 +153,9 @@ async function lookUpChains(
  * `chosenChains`. While that output is unknown in a preview, the names come from the last `pulumi up`.
  */
 async function declareFormerChains(
-    name: string,
-    backend: string,
+    { name, settings: { mount: backend }, chain, lastUpdate }: PkiContext,
     currentName: pulumi.Output<string>,
     chosenChains: pulumi.Output<ChosenChains>,
-    { chain, lastUpdate }: PkiContext,
 ): Promise<void> {
     const currentIssuerName = await valueIfKnown(currentName);
     let chains = (await lastUpdate).issuerChains?.chains ?? {};

@@ -3,44 +3,40 @@ import * as pulumi from "@pulumi/pulumi";
 import { invalidInput } from "../../../../provider/shared/errors";
 import { knowsStackKeys } from "../../../pki/keep-signed";
 import { isObject } from "../../../shared/arguments/type-guards";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { resolveUrn } from "../../../shared/arguments/plain-values";
 import { checkClaims } from "../../ownership/claims";
 import { formatContents } from "../../ownership/decision";
 import { shouldRetain } from "../../ownership/retention";
 import { listPolicies } from "../auth/policy-list";
-import type { LastUpdate } from "../last-update";
 import { APP_ROLE_PROPERTIES } from "../schema";
 import type { TakeoverPlan } from "../transforms";
 import { locatePage } from "../../../../provider/shared/manual";
 import { nameArgument, nameOutput } from "../../../../provider/shared/text/naming";
+import type { CheckContext } from "../context";
 import { claimDefaultIssuer } from "./default-issuer";
 import { claimMount, describeMounts, type ImportClaim } from "./mounts";
-import { buildAppRolePath, buildPolicyPath, buildRolePath } from "./objects";
-import { assertNoReusedName, listLastObjects, listStoredObjects } from "./objects";
+import {
+    buildAppRolePath,
+    buildPolicyPath,
+    buildRolePath,
+    assertNoReusedName,
+    listLastObjects,
+    listStoredObjects,
+} from "./objects";
 import { findAppRole, findPolicy, findRole, listForeignAuthorities, type Survey } from "./survey";
 
-export interface CheckInputs extends Pick<Survey, "lookups" | "settings" | "issuer"> {
-    readonly children: readonly DeployedChild[];
-    readonly lastUpdate: LastUpdate;
-    /** The provider's namespace. */
-    readonly namespace: string;
-    readonly warn: (message: string) => void;
-}
-
 /** @throws PortcullisError if the update would touch others' objects, or if that cannot be found out */
-export async function checkExistingObjects(
-    component: pulumi.Resource,
-    inputs: CheckInputs,
-): Promise<TakeoverPlan> {
-    const { lookups, settings, issuer, lastUpdate, namespace, warn } = inputs;
+export async function checkExistingObjects(context: CheckContext): Promise<TakeoverPlan> {
+    const { parent, lookups, settings, issuer, warn } = context;
+    const deployed = await context.readChildren();
+    const [lastUpdate, namespace] = [await context.lastUpdate, await context.namespace.path];
     // In another namespace, the same names are other objects.
     const isSamePlace = (lastUpdate.namespace ?? namespace) === namespace;
-    const children = isSamePlace ? inputs.children : [];
+    const children = isSamePlace ? deployed : [];
     const last = listLastObjects(isSamePlace ? lastUpdate : {});
     // A run that goes on without the state has only the last outputs.
     const stored = children.length > 0 ? listStoredObjects(children) : last;
-    const survey = { lookups, settings, issuer, stored, last, urn: await resolveUrn(component.urn) };
+    const survey = { lookups, settings, issuer, stored, last, urn: await resolveUrn(parent.urn) };
     assertNoReusedName(settings, children);
 
     const mounts = describeMounts(survey, lastUpdate);
@@ -51,7 +47,7 @@ export async function checkExistingObjects(
         ...claimAppRoles(survey),
         ...claimPolicies(survey),
     ];
-    const own = await checkClaims(component, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
+    const own = await checkClaims(parent, { kind: "VaultPki", adopt: settings.adopt ?? false }, claims);
     if (issuer !== undefined && stored.mount !== settings.mount && knowsStackKeys())
         await assertMountExists(survey);
     const imports = new Map(own.flatMap((claim) => (claim.imports ? [claim.imports] : [])));
@@ -135,7 +131,7 @@ function claimPolicies(survey: Survey): readonly ImportClaim[] {
 async function warnOfTakeovers(
     survey: Survey,
     imports: TakeoverPlan["importIds"],
-    warn: CheckInputs["warn"],
+    warn: CheckContext["warn"],
 ): Promise<void> {
     const { lookups, stored } = survey;
     const { mount, authMount } = survey.settings;

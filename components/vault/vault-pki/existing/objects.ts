@@ -1,6 +1,6 @@
 /** Names the objects in Vault that a deployed VaultPki has, from the stack's state. */
 import { invalidInput } from "../../../../provider/shared/errors";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../../shared/state/find-deployment";
 import { buildPolicyName, listPolicies, POLICY_SUFFIXES } from "../auth/policy-list";
 import type { LastUpdate } from "../last-update";
 import type { VaultPkiSettings } from "../settings";
@@ -32,7 +32,7 @@ export function readChildText(
     suffix: string,
     output: string,
 ): string | undefined {
-    const value = children.find((child) => child.suffix === suffix)?.outputs[output];
+    const value = findOutputs(children, suffix)?.[output];
     return typeof value === "string" ? value : undefined;
 }
 
