@@ -1,4 +1,4 @@
-/** Deploys programs in which outputs without a value take the place of omissible arguments. */
+/** Deploys programs in which outputs without a value take the place of arguments. */
 import { expect, test } from "@jest/globals";
 import * as pulumi from "@pulumi/pulumi";
 import { AccountMfa, pki } from "../../../../../sdk";
@@ -55,4 +55,15 @@ test.each<[string, (none: never) => unknown]>([
     const stack = await deploy(() => void declare(undefined as never));
     const { changes } = await stack.preview(() => void declare(pulumi.output(undefined) as never));
     expect(changes).toEqual([]);
+});
+
+test("a resource refuses an output without a value for an input that is not omissible", async () => {
+    const declare = (): void => {
+        new pki.CertificateRequest("issuer", {
+            tier: "intermediate",
+            commonName: "Issuer",
+            permittedDnsDomains: pulumi.output(undefined) as never,
+        });
+    };
+    await expect(deploy(declare)).rejects.toThrow(/permittedDnsDomains.*The output has no value/);
 });
