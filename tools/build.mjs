@@ -25,6 +25,7 @@ import {
     requireLibraries,
 } from "./bundle-vendor.mjs";
 
+const { devDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
 const quiet = process.argv.includes("--quiet");
 const cliEntry = "dist/sdk/cli/main.js";
 const servingBundle = "dist/sdk/serving.js";
@@ -129,9 +130,21 @@ const cliFolderPlugin = {
         }));
     },
 };
-for (const [entryPoint, outfile, plugins] of [
-    ["cli/main.ts", cliEntry, [cliFolderPlugin]],
-    ["cli/aws/credentials/sign-in.ts", "dist/cli/aws/credentials/sign-in.js", []],
+const signInLibraries = ["@xmldom/xmldom", "openid-client"];
+// `review` and `status` are bundled too, because loading their files took as long as their work on a large stack.
+// Only `status --live` needs these libraries.
+const liveLibraries = [
+    ...Object.keys(devDependencies).filter((name) => name.startsWith("@aws-sdk/")),
+    "@peculiar/x509",
+    "reflect-metadata",
+    "https-proxy-agent",
+    "tar-stream",
+];
+for (const [entryPoint, outfile, libraries, plugins = []] of [
+    ["cli/main.ts", cliEntry, signInLibraries, [cliFolderPlugin]],
+    ["cli/aws/credentials/sign-in.ts", "dist/cli/aws/credentials/sign-in.js", signInLibraries],
+    ["cli/review/main.ts", "dist/cli/review/main.js", []],
+    ["cli/status/main.ts", "dist/cli/status/main.js", liveLibraries],
 ]) {
     const { metafile } = await build({
         entryPoints: [entryPoint],
@@ -142,12 +155,7 @@ for (const [entryPoint, outfile, plugins] of [
         minify: true,
         external: DEPENDENCIES,
         mainFields: ["module", "main"],
-        plugins: [
-            ...plugins,
-            dropZodLocales,
-            treeShakeZod,
-            useVendorFiles(outfile, ["@xmldom/xmldom", "openid-client"]),
-        ],
+        plugins: [...plugins, dropZodLocales, treeShakeZod, useVendorFiles(outfile, libraries)],
         legalComments: "none",
         ...cliOptions,
     });
