@@ -1,5 +1,5 @@
 /** Holds a stack's resources, before or after a change, and finds the one that another's input names. */
-import { groupBy } from "../group-by";
+import { memoize } from "../memo";
 
 export type Properties = Readonly<Record<string, unknown>>;
 
@@ -39,7 +39,8 @@ export function findHidden(value: unknown): string | undefined {
 }
 
 export function toList(value: unknown): readonly unknown[] {
-    return value === undefined || value === null || value === "" ? [] : [value].flat();
+    if (value === undefined || value === null || value === "") return [];
+    return Array.isArray(value) ? value : [value];
 }
 
 export function toProperties(value: unknown): Properties {
@@ -61,7 +62,11 @@ const IDENTIFIERS = ["arn", "name", "url", "bucket", "groupId", "userId", "path"
 
 export class Stack {
     readonly #byUrn: ReadonlyMap<string, Resource>;
-    #byIdentifier: ReadonlyMap<unknown, readonly { readonly resource: Resource }[]> | undefined;
+    /** Takes the source of a pattern of types. Most types are never looked for. */
+    readonly #getIndex = memoize((source) => {
+        const type = new RegExp(source);
+        return indexByIdentifier(this.resources.filter((resource) => type.test(resource.type)));
+    });
 
     constructor(public readonly resources: readonly Resource[]) {
         this.#byUrn = new Map(resources.map((resource) => [resource.urn, resource]));
@@ -74,10 +79,7 @@ export class Stack {
     /** Lists the resources of a type that have this id, name or ARN. Those of `near`'s provider come first. */
     listNamed(identifier: unknown, type: RegExp, near: Resource): readonly Resource[] {
         if (typeof identifier !== "string" || findHidden(identifier)) return [];
-        this.#byIdentifier ??= groupBy(this.resources.flatMap(listIdentifiers), (each) => each.identifier);
-        const found = (this.#byIdentifier.get(identifier) ?? [])
-            .map(({ resource }) => resource)
-            .filter((resource) => resource !== near && type.test(resource.type));
+        const found = (this.#getIndex(type.source).get(identifier) ?? []).filter((each) => each !== near);
         const isNear = ({ provider }: Resource): number => Number(provider === near.provider);
         return found.sort((a, b) => isNear(b) - isNear(a));
     }
@@ -88,6 +90,7 @@ export class Stack {
      */
     resolve(owner: Resource, property: string, type: RegExp, given = owner.inputs[property]): Reference[] {
         const values = toList(given);
+        if (values.length === 0) return [];
         const sources = (owner.dependencies?.[property] ?? [])
             .flatMap((urn) => this.get(urn) ?? [])
             .filter((resource) => resource.id === undefined && type.test(resource.type));
@@ -110,8 +113,16 @@ export interface Reference {
     readonly resource: Resource | undefined;
 }
 
-function listIdentifiers(resource: Resource) {
-    const { id, inputs, outputs } = resource;
-    const all = new Set([id, ...IDENTIFIERS.map((key) => inputs[key] ?? outputs[key])]);
-    return [...all].flatMap((identifier) => (identifier === undefined ? [] : { identifier, resource }));
+function indexByIdentifier(resources: readonly Resource[]): ReadonlyMap<unknown, readonly Resource[]> {
+    const index = new Map<unknown, Resource[]>();
+    for (const resource of resources) {
+        const { id, inputs, outputs } = resource;
+        for (const identifier of [id, ...IDENTIFIERS.map((key) => inputs[key] ?? outputs[key])]) {
+            if (identifier === undefined) continue;
+            const named = index.get(identifier);
+            if (named === undefined) index.set(identifier, [resource]);
+            else if (named.at(-1) !== resource) named.push(resource);
+        }
+    }
+    return index;
 }

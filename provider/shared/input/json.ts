@@ -26,6 +26,9 @@ export function parseJson(content: string, subject: string, options: JsonOptions
     const text = withoutByteOrderMark(content);
     const start = text.search(/[^ \t\r\n]/);
     if (start === -1) throw new InputRefused(subject, "is empty", options.remedy);
+    // jsonc-parser is several times slower, so it only reads a text that may have a fault.
+    const value = tryParseJson(text);
+    if (value !== undefined && countKeys(value) === (text.match(KEY_END)?.length ?? 0)) return value;
     // The keys of each object or array that is still open.
     const open: Set<string>[] = [];
     const enter = (): void => {
@@ -67,7 +70,19 @@ export function parseJson(content: string, subject: string, options: JsonOptions
         },
         { disallowComments: true },
     );
-    return tryParseJson(text);
+    return value;
+}
+
+/** A quote before a colon, unless it is escaped. It matches each key, and also a string that begins with a colon. */
+const KEY_END = /"(?=\s*:)(?<=(?<!\\)(?:\\\\)*")/g;
+
+/** Counts a repeated key once. Returns NaN for a value that is nested too deeply. */
+function countKeys(value: unknown, depth = 1): number {
+    if (typeof value !== "object" || value === null) return 0;
+    if (depth > MAX_DEPTH) return NaN;
+    const parts: unknown[] = Object.values(value);
+    const own = Array.isArray(value) ? 0 : parts.length;
+    return parts.reduce<number>((sum, part) => sum + countKeys(part, depth + 1), own);
 }
 
 /** Checks JSON that a program has read with `readFileSync`, and that a service will parse. */

@@ -54,6 +54,7 @@ describe("JSON", () => {
         ['[\n "C:\\secret"]', "syntax error at line 2, column 2. Write each backslash twice"],
         ['{"a": "secret"', "CloseBraceExpected"],
         ['{"a": {"b": 1,\n"\\u0062": "secret"}}', 'has a duplicate key "b" at line 2'],
+        ['{"a\\\\": 1, "b" : "\\": secret", "b": 2}', 'has a duplicate key "b" at line 1'],
         ["-----BEGIN secret", "It is not JSON."],
         ['{"a": secret}', "syntax error at line 1, column 7"],
         ["// secret\n{}", "Remove the comment"],
