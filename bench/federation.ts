@@ -9,6 +9,7 @@ import type { EngineStack } from "../tools/pulumi/engine";
 import type { Benchmark } from "./figure";
 import { measureStateBytes } from "./outscale/account-up";
 import { summarizePairs, timePairs, type RoundLimits } from "./pairs";
+import { readProcessorMs } from "./processor-time";
 import type { Scope } from "./scope";
 
 const ROLE_COUNT = 200;
@@ -33,7 +34,9 @@ export const federationPreview: Benchmark = {
             await deploy(scope, declareComponent, MANY_ROLES),
             await deploy(scope, declareByHand, MANY_ROLES),
         ];
-        return summarizePairs(await timePairs(own.previewUnchanged, byHand.previewUnchanged, ROUNDS));
+        return summarizePairs(
+            await timePairs(own.previewUnchanged, byHand.previewUnchanged, ROUNDS, readProcessorMs),
+        );
     },
 };
 

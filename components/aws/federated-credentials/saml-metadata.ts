@@ -141,7 +141,7 @@ function loadXml(): typeof Xml {
 
 function parseXml(text: string): Document | undefined {
     // Refuse entities, which could read local files or expand without limit.
-    if (/<!(?:DOCTYPE|ENTITY)/i.test(text)) return undefined;
+    if (text === "" || /<!(?:DOCTYPE|ENTITY)/i.test(text)) return undefined;
     const { DOMParser, onWarningStopParsing } = loadXml();
     try {
         return new DOMParser({ onError: onWarningStopParsing }).parseFromString(text, "text/xml");
