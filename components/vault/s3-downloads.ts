@@ -30,10 +30,7 @@ export function buildDownloadPolicy(
     return policyDocument([
         allow("Download", ["s3:GetObject"], objects.map(toArn)),
         {
-            Sid: "DecryptDownloads",
-            Effect: "Allow",
-            Action: ["kms:Decrypt"],
-            Resource: ["*"],
+            ...allow("DecryptDownloads", ["kms:Decrypt"], ["*"]),
             Condition: {
                 StringLike: { "kms:ViaService": "s3.*.amazonaws.com" },
                 // With an S3 Bucket Key, the context is the bucket instead of the object.

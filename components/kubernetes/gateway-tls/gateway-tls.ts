@@ -65,17 +65,13 @@ export class GatewayTls extends Component {
     constructor(name: string, args: GatewayTlsArgs, opts?: pulumi.ComponentResourceOptions) {
         super({ type: "portcullis:index:GatewayTls", retainWarning: RETAINED_ROUTES_WARNING }, name, opts);
         const settings = this.parseArgs(args, createGatewaySchema(name));
-        const childContext = this.createChildContext(settings);
-        const context = checkChanges(childContext, settings);
+        const context = checkChanges(this.createChildContext(settings), settings);
         const certificates = declareCertificates(context);
         const gateway = declareGateway(context, certificates);
         const routes = declareRoutes(context, gateway.resource);
         reportGatewayGains(context, settings);
-        const verified = verifyWithController(
-            context,
-            { gateway, routes, certificates },
-            childContext.readChildren,
-        );
+        const declared = { gateway, routes, certificates };
+        const afterVerification = createInputGate(verifyWithController(context, declared));
         if (settings.alerts !== undefined)
             declareObject(context, "alerts", "PrometheusRule", buildAlerts(context, settings.alerts));
 
@@ -84,18 +80,15 @@ export class GatewayTls extends Component {
         this.secretNames = listSecretNames(context);
         this.hostNames = listHostNames(context);
         // The gate keeps the program running, and the component unfinished, until the controller has answered.
-        this.registerOutputs({
-            ...this.collectOutputs(),
-            gatewayName: createInputGate(verified)(gateway.name),
-        });
+        this.registerOutputs({ ...this.collectOutputs(), gatewayName: afterVerification(gateway.name) });
     }
 }
 
 /** Starts the checks, and returns the context whose `gate` delays an input until they have passed. */
 function checkChanges(context: Context, args: GatewayTlsSettings): GatewayContext {
-    const { name, parent, guard } = context;
-    const readChildren = async () => (await context.readChildren()).filter((child) => !isStatusRead(child));
-    const deployed = { ...context, readChildren };
+    const { name, parent, guard, readChildren: readAll } = context;
+    const readChildren = async () => (await readAll()).filter((child) => !isStatusRead(child));
+    const deployed = { ...context, readChildren, readAll };
     const planned = checkWhenKnown(guard, args, (resolvedArgs) => {
         const plan = planGateway(name, resolvedArgs);
         throwIfFailures("GatewayTls", name, checkModes(args, resolvedArgs));

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../shared/arguments/plain-values";
 import { createKubernetesLoader } from "../../shared/pulumi/kubernetes";
 import { findDependencies } from "../../shared/pulumi/output-dependencies";
+import type { ReadChildren } from "../../shared/state/find-deployment";
 import type { ObjectInputs, InputContext } from "./inputs";
 import type { GatewayPlan } from "./plan";
 
@@ -22,6 +23,8 @@ const API_VERSIONS = {
 
 export interface GatewayContext extends InputContext {
     readonly parent: pulumi.ComponentResource;
+    /** Unlike `readChildren`, this includes the reads of objects' status. */
+    readonly readAll: ReadChildren;
     /** The validated manifests, or undefined in a preview with unknown arguments. */
     readonly plan: Promise<GatewayPlan | undefined>;
 }

@@ -25,6 +25,7 @@ import { createPartsRule } from "./part-checks";
 import { buildInitializationArgs } from "./parts";
 import { productionSchema } from "./schema";
 import { quoteArgument } from "../../../provider/shared/text/naming";
+import { createInputGate } from "../../shared/pulumi/guard";
 
 /**
  * A Vault cluster whose root CA's key stays offline. It composes OfflineAuthority, VaultCluster,
@@ -120,11 +121,9 @@ export class ProductionVault extends Component {
         this.certificates = running === undefined ? {} : listCertificates(parsed, folder);
         this.revocationLists = parsed.authority?.revocation === undefined ? {} : folder.lists;
         this.providerAddress = orEmpty(providerAddress, "");
-        this.registerOutputs({
-            ...this.collectOutputs(),
-            // Waiting here keeps the program running until the arguments of later runs are checked too.
-            stage: resolvePlanned(parsed).then(() => this.stage),
-        });
+        // The gate keeps the program running until the arguments of later runs are checked too.
+        const afterArguments = createInputGate(resolvePlanned(parsed));
+        this.registerOutputs({ ...this.collectOutputs(), stage: afterArguments(this.stage) });
     }
 
     /**

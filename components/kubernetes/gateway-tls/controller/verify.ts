@@ -6,7 +6,7 @@ import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isRenderingYaml } from "../../../shared/kubernetes/rendering";
-import type { DeployedChild, ReadChildren } from "../../../shared/state/find-deployment";
+import type { DeployedChild } from "../../../shared/state/find-deployment";
 import { inform, warnNow } from "../../../shared/pulumi/warn";
 import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
 import type { DeclaredCertificate } from "../certificate-resources";
@@ -43,17 +43,10 @@ interface Report {
 
 const nameSchema = z.object({ name: z.string(), namespace: z.string() });
 
-/**
- * No resource waits for the result, so the program may go on to install the controller, or whatever else is missing.
- * @param readAll unlike the context's `readChildren`, this includes the reads
- */
-export async function verifyWithController(
-    context: GatewayContext,
-    declared: Declarations,
-    readAll: ReadChildren,
-) {
+/** No resource waits for the result, so the program may go on to install the controller, or whatever else is missing. */
+export async function verifyWithController(context: GatewayContext, declared: Declarations): Promise<void> {
     const { parent, args } = context;
-    const [plan, children] = await Promise.all([context.plan, readAll()]);
+    const [plan, children] = await Promise.all([context.plan, context.readAll()]);
     if (plan === undefined || !canRunProviders()) return;
     const [gateway, ...others] = await Promise.all(
         [declared.gateway, ...declared.routes].map((object) => findStored(context, object, children)),

@@ -166,10 +166,7 @@ function allowKey(Sid: string, Action: string[], { location, kmsKeyArn }: Encryp
 
 function allowListing(location: BackupLocation): Statement {
     return {
-        Sid: "ListSnapshots",
-        Effect: "Allow",
-        Action: ["s3:ListBucket"],
-        Resource: [bucketArn(location)],
+        ...allow("ListSnapshots", ["s3:ListBucket"], [bucketArn(location)]),
         Condition: { StringEquals: { "s3:prefix": location.folder } },
     };
 }

@@ -2,7 +2,7 @@
 import type { Role } from "@pulumi/aws/iam/role";
 import type * as pulumi from "@pulumi/pulumi";
 import { createAlarm, type Alarm, type AlarmContext } from "../../../shared/aws/cloudwatch";
-import { policyDocument, type PolicyDocument } from "../../../shared/aws/policies";
+import { policyDocument, allow, type PolicyDocument } from "../../../shared/aws/policies";
 import { createRolePolicy } from "../../../shared/aws/role";
 
 /** Below the 80% at which a node gives up audit entries that it cannot send. */
@@ -18,10 +18,7 @@ function getNamespace(clusterName: string): string {
 export function buildMetricsPolicy(clusterName: string): PolicyDocument {
     return policyDocument([
         {
-            Sid: "PublishMetrics",
-            Effect: "Allow",
-            Action: ["cloudwatch:PutMetricData"],
-            Resource: ["*"],
+            ...allow("PublishMetrics", ["cloudwatch:PutMetricData"], ["*"]),
             Condition: { StringEquals: { "cloudwatch:namespace": getNamespace(clusterName) } },
         },
     ]);
