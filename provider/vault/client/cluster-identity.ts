@@ -73,7 +73,7 @@ export function assertSameCluster(
         code: "AmbiguousMatch",
         property: "address",
         problem: `The cluster at ${address} (${actualClusterId}) is not the one that this stack initialised (${clusterId}). Nothing was changed.`,
-        remedy: `Correct ${quoteArgument("address")}, or the DNS name or tunnel that leads there. If you are rebuilding the cluster, restore its snapshot first. To switch the stack to the cluster at this address, run \`pulumi up --replace\` with this resource's URN. The stack then forgets the original cluster's recovery shares. See "Which cluster" in ${locatePage("docs/reference/resources/vault-initialization.md")}.`,
+        remedy: `Correct ${quoteArgument("address")}, or the DNS name or tunnel that leads there. If you are rebuilding the cluster, restore its snapshot first. To switch the stack to the cluster at this address, run \`pulumi up --replace '**::NAME'\` with this resource's name. The stack then forgets the original cluster's recovery shares. See "Which cluster" in ${locatePage("docs/reference/resources/vault-initialization.md")}.`,
     });
 }
 
@@ -82,7 +82,7 @@ function uninitialisedNodeError(address: string, clusterId: string): PortcullisE
         code: "AmbiguousMatch",
         property: "address",
         problem: `The node at ${address} is not initialised, although this stack has initialised the cluster ${clusterId}.`,
-        remedy: `Correct ${quoteArgument("address")}, or the DNS name or tunnel that leads there. If the cluster's data is lost, restore its snapshot, or start over: run \`pulumi up --replace\` with this resource's URN.`,
+        remedy: `Correct ${quoteArgument("address")}, or the DNS name or tunnel that leads there. If the cluster's data is lost, restore its snapshot, or start over: run \`pulumi up --replace '**::NAME'\` with this resource's name.`,
     });
 }
 

@@ -87,7 +87,7 @@ export function conditionError(
 const CONDITION_MESSAGES = {
     uninitialised: {
         problem: "is not initialised, although this stack has initialised its cluster.",
-        remedy: "If the node is new, wait until it has joined, and run `pulumi refresh`. If the cluster's data is lost, restore its snapshot and run `pulumi up --refresh`. Without a snapshot, `pulumi up --replace` with this resource's URN initialises it again.",
+        remedy: "If the node is new, wait until it has joined, and run `pulumi refresh`. If the cluster's data is lost, restore its snapshot and run `pulumi up --refresh`. Without a snapshot, `pulumi up --replace '**::NAME'` with this resource's name initialises it again.",
     },
     sealed: {
         problem: "is sealed.",

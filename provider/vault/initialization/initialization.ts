@@ -339,6 +339,6 @@ function assertSameAddress(state: VaultInitializationState, address: string): vo
         code: "AmbiguousMatch",
         property: "address",
         problem: `The cluster at ${address} ${relation} the one at ${previousAddress}, whose initialisation was started and is not finished. Nothing was changed.`,
-        remedy: `Set ${quoteArgument("address")} back to ${previousAddress} for one more run, which finishes the initialisation. Then change ${quoteArgument("address")}. To abandon that cluster and everything that its shares can open, run \`pulumi up --replace\` with this resource's URN: it starts over at ${address}.`,
+        remedy: `Set ${quoteArgument("address")} back to ${previousAddress} for one more run, which finishes the initialisation. Then change ${quoteArgument("address")}. To abandon that cluster and everything that its shares can open, run \`pulumi up --replace '**::NAME'\` with this resource's name: it starts over at ${address}.`,
     });
 }

@@ -142,7 +142,10 @@ describe("a stack that has initialised a Vault cluster", function () {
 
         const token = await signedIn(gate.target, scene.authority, scene.alice, "administrator-alice");
         await restore(gate.target, token, snapshot, id);
-        assert.match(toldBy(await failureOf(stack.up())), /is not the one .*`pulumi up --replace`/);
+        assert.match(
+            toldBy(await failureOf(stack.up())),
+            /is not the one .*`pulumi up --replace '\*\*::NAME'`/,
+        );
         assert.deepEqual((await stack.up({ replace: [URN] })).outputs, outputs);
     });
 
