@@ -11,6 +11,7 @@ import type { Context } from "../children/context";
 import { digestInputs } from "./digests";
 import { findDeployed, isGrant, type Grant, type Grants } from "./grants";
 import type { GrantWrites } from "./writes";
+import { withoutStackTraces } from "../pulumi/stack-traces";
 import { report } from "../pulumi/warn";
 import { AccessAttempt, completeAttempt, type Baseline } from "./attempt";
 import { readLastUpdate, type LastUpdate } from "./last-update";
@@ -41,7 +42,7 @@ export class GateUpdate {
         private readonly writes: GrantWrites,
         private readonly services: Services,
     ) {
-        this.attempt = canRunProviders() ? new AccessAttempt(context) : undefined;
+        this.attempt = canRunProviders() ? new (withoutStackTraces(AccessAttempt))(context) : undefined;
         this.last = context.guard(() => readLastUpdate(context, this.attempt?.readLast()));
     }
 

@@ -35,7 +35,7 @@ export function loadOptionalPeer(
         ? `npm install --prefix ${shellQuote(join(__dirname, "../../.."))} ${packageSpec}`
         : `npm install ${packageSpec}`;
     try {
-        return withoutStackTraces(load(modulePath));
+        return withoutStackTraces<unknown>(load(modulePath));
     } catch (cause) {
         throw new PortcullisError({
             code: "InvalidConfiguration",

@@ -4,13 +4,17 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-/** Returns a view of a provider's package, module or class. The original stays as it is, for the program's own use. */
-export function withoutStackTraces(exported: unknown): unknown {
+/** Returns a view of a provider's package, a module or a class. The original stays as it is, for the program's own use. */
+export function withoutStackTraces<T>(exported: T): T {
     if (process.env.PULUMI_DEBUG_PROMISE_LEAKS) return exported;
     if (typeof exported === "object" && exported !== null)
-        return new Proxy(exported, { get: (target, name) => withoutStackTraces(Reflect.get(target, name)) });
+        return new Proxy(exported, {
+            get: (target, name) => withoutStackTraces<unknown>(Reflect.get(target, name)),
+        });
     const isResourceClass = typeof exported === "function" && exported.prototype instanceof pulumi.Resource;
-    return isResourceClass ? new Proxy(exported, { construct: constructResource }) : exported;
+    return isResourceClass
+        ? new Proxy<typeof exported>(exported, { construct: constructResource })
+        : exported;
 }
 
 /** V8 formats a trace when it is first read, so an error that the constructor throws keeps its own. */

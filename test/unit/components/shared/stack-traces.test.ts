@@ -10,7 +10,7 @@ function createView(work: () => void): () => unknown {
     }
     Object.setPrototypeOf(Role.prototype, pulumi.CustomResource.prototype);
     // The cast is safe: a view has the shape of its original.
-    const view = withoutStackTraces({ iam: { Role } }) as { iam: { Role: new () => unknown } };
+    const view = withoutStackTraces<unknown>({ iam: { Role } }) as { iam: { Role: new () => unknown } };
     return () => new view.iam.Role();
 }
 
