@@ -54,7 +54,8 @@ export function withTakeoverCheck<Inputs extends CertificateInputs, State extend
                 context.now(),
                 context.declared,
             );
-            return { ...result, note: [result.note ?? [], warning ?? []].flat() };
+            const message = typeof warning === "string" ? toWarnings([warning]) : warning;
+            return { ...result, note: [result.note ?? [], message ?? []].flat() };
         },
     };
 }
