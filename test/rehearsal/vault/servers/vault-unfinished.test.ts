@@ -272,7 +272,7 @@ for (const [product, findProgram] of Object.entries({ openbao: findOpenBao, vaul
             await assert.rejects(adopt(recoveryToken), { code: "Unreachable" });
             gate.shutBefore = undefined;
             gate.reset();
-            await assert.rejects(adopt(), /Set PORTCULLIS_VAULT_RECOVERY_TOKEN to that token/);
+            await assert.rejects(adopt(), /Set PORTCULLIS_VAULT_RECOVERY_TOKEN to that root token/);
             assert.equal((await listWorking()).length, 4);
             await adopt(recoveryToken);
             await assertEndedAlone();

@@ -185,7 +185,7 @@ describe("a leftover root token, of which the record has only the accessor", () 
     ])("stays beside %s, until the token itself is given", async (_title, other, script) => {
         leaveBeside(other);
         vault.answer(script);
-        await expect(update()).rejects.toThrow(/made under it.*bao token revoke -accessor left/s);
+        await expect(update()).rejects.toThrow(/may have child tokens.*bao token revoke -accessor left/s);
         expect(vault.listBodies("POST portcullis/initialization")).toMatchObject([
             { complete: false, rootAccessor: "left" },
         ]);
