@@ -18,7 +18,12 @@ import type { ComponentContext } from "../children/context";
 import { isGrant, type DeclaredGrants } from "./grants";
 import type { DeployedChild } from "../state/find-deployment";
 import { readLastOutputs } from "../state/read-state";
-import { getUnwrappedSecrets, markSecretsInEntries, packUnlessSecret } from "../arguments/unwrapped-secrets";
+import {
+    getUnwrappedSecrets,
+    markSecretsInEntries,
+    packUnlessSecret,
+    quotesSecret,
+} from "../arguments/unwrapped-secrets";
 
 /** A child that only has outputs. Pulumi stores them at once, even under `--target`, and finds them by any alias. */
 export class AccessAttempt extends pulumi.ComponentResource {
@@ -41,24 +46,27 @@ export class AccessAttempt extends pulumi.ComponentResource {
     public store({ gates, secretGates, deployers, writes, ...others }: Attempt, isKnown: boolean): void {
         const isPreview = pulumi.runtime.isDryRun();
         const unknown = pulumi.output(pulumi.unknown);
+        // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
+        const unknownSecret = pulumi.secret(pulumi.runtime.unknownValue);
+        const secrets = getUnwrappedSecrets(this);
+        const text = serializeGates(gates);
         const outputs = {
             ...others,
             // Somebody else may deploy what this run previews.
             ...(deployers && { deployers: isPreview ? unknown : canonicalJson(deployers) }),
-            // The SDK sends an unknown output without its secret flag, and a plan compares that flag too.
             ...(writes && {
-                writes: pulumi.secret(
-                    isPreview ? pulumi.runtime.unknownValue : packJson(canonicalJson(writes)),
-                ),
+                writes: isPreview ? unknownSecret : pulumi.secret(packJson(canonicalJson(writes))),
             }),
-            gates: packUnlessSecret(serializeGates(gates), this),
+            gates: packUnlessSecret(text, this),
             secretGates:
                 secretGates === undefined ? "" : pulumi.secret(packJson(serializeGates(secretGates))),
         };
-        const planned = isKnown
-            ? outputs
-            : { ...outputs, number: unknown, gates: unknown, secretGates: unknown };
-        this.resolveOutputs?.(markSecretsInEntries(planned, getUnwrappedSecrets(this)));
+        const open = {
+            number: unknown,
+            gates: quotesSecret(text, secrets) ? unknownSecret : unknown,
+            secretGates: secretGates === undefined ? unknown : unknownSecret,
+        };
+        this.resolveOutputs?.(markSecretsInEntries(isKnown ? outputs : { ...outputs, ...open }, secrets));
     }
 }
 
