@@ -94,7 +94,7 @@ export function reviewApprovers(
     const standing = warnings.filter(({ isStanding }) => isStanding).map(({ text }) => text);
     const { cluster: _cluster, protect: _protect, allowLockout: _token, ...policy } = inputs;
     const risks = isKnown<ApprovalPolicy>(policy) ? listPolicyWarnings(policy) : [];
-    return { failures: [], note, warnings: [...risks, ...standing].map((text) => `In ${title}: ${text}`) };
+    return { failures: [], note, warnings: [...risks, ...standing].map((text) => `${text} (In ${title}.)`) };
 }
 
 const FEWER = { so: "fewer approvers suffice" };

@@ -27,7 +27,7 @@ function check(change: object, last: object = deployed): { refusal: string; note
 it("too few spare approvers and a leftover `allowLockout` are warnings about the program", () => {
     const warn = (change: object) => quorumPolicy.check({ ...deployed, ...change }, new Date(), deployed);
     const { warnings, note } = warn({ allowLockout: "old" });
-    expect(warnings?.join("\n")).toMatch(/^In the quorum of .* need 2 of 3 [^]*confirms no lock-out/);
+    expect(warnings?.join("\n")).toMatch(/^Approvals .* need 2 of 3 [^]*confirms no lock-out/);
     expect(toText(note)).toBe("");
     expect(warn({ approvers: [...deployed.approvers, dave] }).warnings).toEqual([]);
 });
