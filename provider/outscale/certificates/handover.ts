@@ -26,9 +26,10 @@ import { formatLockoutOverride } from "../lockout/refusal-text";
 import { asArray } from "../plan/api-access-plan";
 import { admitsFrom, type CertificateRule } from "./admission";
 import type { UpdatedList } from "./update-list";
+import { HAND_OUT } from "../../shared/text/log-entries";
 import { nameArgument, quoteArgument } from "../../shared/text/naming";
 
-const HANDOVER_HEADING = `Hand out the new certificates, from the output ${quoteArgument("certificates")}, to:`;
+const HANDOVER_HEADING = `${HAND_OUT}, from the output ${quoteArgument("certificates")}, to:`;
 const ALL_SERIALS = "`portcullis status --details` lists them all.";
 
 /** Returns undefined if the update issues nothing. */

@@ -13,6 +13,9 @@ export const REFUSED = "(Refused by Portcullis.)";
 /** Ends an error that a retry may get past. */
 export const TEMPORARY = "This may be temporary.";
 
+/** Begins the note that names who must get a new certificate. */
+export const HAND_OUT = "Hand out the new certificates";
+
 type Kind = NonNullable<Warning["kind"]>;
 /** What a warning of each kind begins with. */
 const STARTS = new Map<Kind, string>([

@@ -5,12 +5,14 @@ import { isRefusalMessage, toViolation, MACHINE_WARNING } from "../../../provide
 import { readEvents, removeColorCodes } from "../../../provider/review/plan-text";
 import { reviewPlan } from "../../../provider/review/review-plan";
 import { formatUnread } from "../../../provider/review/verdict";
+import { HAND_OUT } from "../../../provider/shared/text/log-entries";
 
 /** Reviews a run that has succeeded. */
 export function reviewRun(events: readonly EngineEvent[]) {
-    const { tables, unread, openings } = reviewPlan({ ...readEvents(events), summary: {} });
+    const { tables, notes, unread, openings } = reviewPlan({ ...readEvents(events), summary: {} });
+    const handovers = notes.filter((note) => note.includes(HAND_OUT));
     return {
-        tables: [...tables.map(({ text }) => text), ...formatUnread(unread)],
+        tables: [...tables.map(({ text }) => text), ...handovers, ...formatUnread(unread)],
         accountLines: tables.flatMap(({ accountLine }) => accountLine ?? []),
         openings,
     };
