@@ -110,14 +110,11 @@ for (const isPlugin of [false, true])
             await up({ refresh: true });
         });
 
-        it("call a deletion unknown only in a preview that refreshes, whose plan applies", async () => {
+        it("show a deletion in a preview that refreshes, whose plan applies", async () => {
             version = { policies: ["reader"], withoutMail: true };
             assert.doesNotMatch((await stack.preview()).stdout, /Not known/);
             const options = { refresh: true, plan: join(directory, "plan.json") };
-            assert.match(
-                (await stack.preview(options)).stdout,
-                /Not known yet: what it means to delete \S+mail/,
-            );
+            assert.match((await stack.preview(options)).stdout, /- mail\/api: of apps, role mail/);
             await up(options);
             assert.equal(await readPolicies(), "reader");
         });

@@ -40,7 +40,7 @@ async function main(directory = ""): Promise<void> {
     await stack.up({ outputs: false });
     await assert.rejects(stack.up({ program: declare("typo", moved) }), /lock out everybody/);
     assert.deepEqual((await stack.preview({ program: declare("ada", moved) })).changes, {
-        same: 8,
+        same: 7,
         update: 1,
     });
 
