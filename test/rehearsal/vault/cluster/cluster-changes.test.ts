@@ -223,6 +223,8 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             aws.calls.slice(from).filter(({ action }) => action.startsWith("Create")),
             [],
         );
+        // This check exists only in the state and waits for nothing at AWS, so the refused run may have stored it.
+        const hasCheck = JSON.stringify(await stack.exportState()).includes("-tls-check");
         await stack.preview({ program: program({ adopt: true }) });
         const adopted = await stack.up({ program: program({ adopt: true }) });
         const created = namesOf(adopted, "create", "replace").filter(
@@ -234,7 +236,7 @@ describe("changes to a running VaultCluster, on the real AWS provider", function
             "leave",
             "release",
             "service-version",
-            "tls-check",
+            ...(hasCheck ? [] : ["tls-check"]),
             "tls-version",
         ]);
         assert.deepEqual(await ids(), before);
