@@ -6,11 +6,11 @@ import { imageAgeSchema, type ImageAge } from "../../provider/vault/nodes/image-
 import { locatePage } from "../../provider/shared/manual";
 import { nameArgument, withNaming } from "../../provider/shared/text/naming";
 import type { Finding } from "./report";
+import { DAY_MS } from "../../provider/shared/duration";
 
 export const IMAGE_TOPIC = "image";
 
 const MAX_AGE_DAYS = 90;
-const DAY_MS = 86_400_000;
 const MANUAL = `See "Patch the nodes" in ${locatePage("docs/operate/vault.md")}.`;
 const RECORD_STEP = "Run `pulumi up`, which records the image's date.";
 

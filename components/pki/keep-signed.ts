@@ -6,6 +6,7 @@ import { isObject } from "../shared/arguments/type-guards";
 import type { DeployedContext } from "../shared/children/context";
 import { locatePage } from "../../provider/shared/manual";
 import { getNaming, nameArgument } from "../../provider/shared/text/naming";
+import { findOutputs } from "../shared/state/find-deployment";
 
 interface SignedArgs {
     readonly keepSigned?: boolean;
@@ -33,7 +34,7 @@ export function checkStillSigned(
         const children = keepSigned ? await readChildren() : [];
         // Development mode signs its certificates again, unless those that are deployed were signed offline.
         if (mode === "development" && children.some((child) => child.suffix === "root-key")) return;
-        const deployed = children.find((child) => child.suffix === suffix)?.outputs.signed;
+        const deployed = findOutputs(children, suffix)?.signed;
         const declared = listTiers(signed);
         const reason = `The certificate is missing, but the last deployment had it. Every resource that needs it would be deleted. Restore the certificate or its file. To remove it on purpose, set ${nameArgument("keepSigned", "false")} for one deployment.`;
         const failures = listTiers(deployed)

@@ -1,6 +1,6 @@
 /** Defines the defaults and limits of SshKeyRotation's arguments. */
 import { z } from "zod";
-import { parseDuration, tryParseDuration } from "../../../provider/shared/duration";
+import { HOUR_MS, parseDuration, tryParseDuration } from "../../../provider/shared/duration";
 import { collectFailures } from "../../../provider/shared/invalid-args";
 import { buildAuthorizedKeysDocument } from "../../../workloads/ssh/scripts/document";
 import { kmsKeyArnField, topicArnField } from "../../shared/arguments/aws-fields";
@@ -13,8 +13,6 @@ import type { RotationAlarmsArgs, SshKeyRotationArgs } from "./args";
 import { MAX_FILTER_PATTERN_LENGTH, buildUnexpectedReadPattern } from "./patterns";
 import { parseRotationSchedule } from "./schedule";
 import { spellArgument } from "../../../provider/shared/text/naming";
-
-const HOUR = 3_600_000;
 
 /** The SSM document has the rules for the user and the options. */
 const buildDocument = (setting: { user?: string; keyOptions?: string }): string =>
@@ -61,20 +59,20 @@ export const createRotationSchema = (name: string, given: SshKeyRotationArgs) =>
                 const { shortest = 0, longestWindow = 0 } = parseRotationSchedule(args.schedule) ?? {};
                 const readMs = (key: "window" | "overlap"): number =>
                     tryParseDuration(ifKnown(args, key) ?? "") ?? 0;
-                if (shortest < 4 * HOUR)
+                if (shortest < 4 * HOUR_MS)
                     refuse(
                         "schedule",
-                        `Secrets Manager rotates a secret at most every 4 hours, but two rotations in this schedule are ${shortest / HOUR} h apart. Leave at least 4 hours between them.`,
+                        `Secrets Manager rotates a secret at most every 4 hours, but two rotations in this schedule are ${shortest / HOUR_MS} h apart. Leave at least 4 hours between them.`,
                     );
                 if (readMs("window") > longestWindow)
                     refuse(
                         "window",
-                        `A window must end on the day it starts, and before the next window starts. Use whole hours, at most "${longestWindow / HOUR}h" with this schedule.`,
+                        `A window must end on the day it starts, and before the next window starts. Use whole hours, at most "${longestWindow / HOUR_MS}h" with this schedule.`,
                     );
                 if (readMs("overlap") > shortest)
                     refuse(
                         "overlap",
-                        `Keys would pile up on the workers: with this schedule, the next key comes after ${shortest / HOUR} h. Use an overlap of at most that time, or a schedule with longer intervals.`,
+                        `Keys would pile up on the workers: with this schedule, the next key comes after ${shortest / HOUR_MS} h. Use an overlap of at most that time, or a schedule with longer intervals.`,
                     );
             }),
             refuseIf(

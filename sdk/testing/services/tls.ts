@@ -12,8 +12,7 @@ import { EXTENSION, parseCertificate } from "../../../provider/pki/x509/parsed-c
 import { readRequest } from "../../../provider/pki/x509/request";
 import { asList, asProperties, asText, type Properties } from "../values";
 import type { ComputedOutputs, MockedResource } from "./mocked-resource";
-
-const HOUR_MS = 3_600_000;
+import { HOUR_MS } from "../../../provider/shared/duration";
 
 /** A key of a kind that this package does not support, such as Ed25519, gets no outputs, nor does what it signs. */
 export async function computeTlsOutputs({ type, name, inputs }: MockedResource): Promise<ComputedOutputs> {

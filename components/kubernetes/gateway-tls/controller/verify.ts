@@ -6,7 +6,7 @@ import { canRunProviders } from "../../../../provider/engine/classes/engine";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { valueIfKnown } from "../../../shared/arguments/plain-values";
 import { isRenderingYaml } from "../../../shared/kubernetes/rendering";
-import type { DeployedChild } from "../../../shared/state/find-deployment";
+import { findOutputs, type DeployedChild } from "../../../shared/state/find-deployment";
 import { inform, warnNow } from "../../../shared/pulumi/warn";
 import { formatDescribeCommand, getReadyTimeoutMs, isReady } from "../../readiness";
 import type { DeclaredCertificate } from "../certificate-resources";
@@ -84,7 +84,7 @@ async function findStored(
     const name = nameSchema.safeParse(metadata).data;
     if (id === "" || name === undefined) return undefined;
     const version = liveMetadataSchema.safeParse(metadata).data;
-    const before = children.find(({ suffix }) => suffix === object.suffix)?.outputs.metadata;
+    const before = findOutputs(children, object.suffix)?.metadata;
     const isChanged = !isDeepStrictEqual(version, liveMetadataSchema.safeParse(before).data);
     return { resource, reader: new StatusReader(context, { ...object, ...name }), version, isChanged };
 }

@@ -1,14 +1,12 @@
 /** Defines the defaults and limits of VaultCluster's `audit`. */
 import { z } from "zod";
-import { tryParseDuration } from "../../../../provider/shared/duration";
+import { DAY_MS, tryParseDuration } from "../../../../provider/shared/duration";
 import { RETENTION_DAYS } from "../../../shared/arguments/aws-fields";
 import { kmsKeyArnField } from "../../../shared/arguments/aws-fields";
 import { textField } from "../../../shared/arguments/fields";
 import { schemaFor } from "../../../shared/arguments/schema";
 import type { VaultClusterArgs } from "../args";
 import type { AuditLogArgs } from "./args";
-
-const DAY_MS = 86_400_000;
 
 /** Returns a retention in days, or 0 if it is no duration. */
 export function parseRetentionDays(retention: string): number {
