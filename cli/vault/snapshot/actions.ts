@@ -12,7 +12,7 @@ import {
     type StoredSnapshot,
 } from "../../../workloads/vault/snapshot-jobs/catalogue";
 import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
-import { findSnapshotToCheck } from "../../../workloads/vault/snapshot-jobs/verify";
+import { findSnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
 import { printThrough } from "./events";
 import { startMetrics } from "./metrics";
 import { formatSize } from "../../shared/terminal/report";
@@ -100,7 +100,7 @@ export async function verify(snapshotName: string, flags: MetricsFlags): Promise
         const reportMetrics = startMetrics(flags, "verify", report);
         return withStore(flags, async (store) => {
             const location = toSnapshotLocation(flags);
-            const snapshot = await findSnapshotToCheck(store, location, snapshotName, warnThrough(report));
+            const snapshot = await findSnapshot(store, location, snapshotName);
             const archive = await verifyWithProgress({ store, snapshot, report: printThrough(report) });
             await reportMetrics(snapshot.manifest);
             return {

@@ -6,7 +6,7 @@ import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
 import { parseManifest } from "../../../provider/vault/snapshot/manifest";
 import { manifestKey, type SnapshotLocation } from "../../../provider/vault/snapshot/names";
 import { lastSavedFirst, listSnapshots, type StoredSnapshot } from "./catalogue";
-import { groupByCluster, listActiveClusters } from "./clusters";
+import { groupByCluster, hasReplaced, listOwn, type Cluster } from "./clusters";
 import { selectExpired } from "./prune";
 import { writeReceipt } from "./receipt";
 import { requireNoNewerDamage, streamVerifiedSnapshot, verifySnapshot, type SnapshotRef } from "./verify";
@@ -47,6 +47,14 @@ export function selectForCopying(
     return selected.sort(lastSavedFirst).reverse();
 }
 
+/** Returns the clusters that are still being saved. One that has saved nothing since another's oldest snapshot is not. */
+function listActive(clusters: readonly Cluster[]): readonly Cluster[] {
+    const hasOutlasted = (later: Cluster, earlier: Cluster): boolean =>
+        hasReplaced(later, earlier) ||
+        later.snapshots.every((snapshot) => lastSavedFirst(snapshot, earlier.newest) < 0);
+    return clusters.filter((cluster) => !clusters.some((other) => hasOutlasted(other, cluster)));
+}
+
 export interface CopyResult {
     readonly copied: readonly StoredSnapshot[];
     /** The newest snapshot of each cluster that is still being saved. */
@@ -63,7 +71,7 @@ export async function copySnapshots(options: CopyOptions): Promise<CopyResult> {
     const { source, target, location, keepLast } = options;
     const catalogue = await listSnapshots(source, location);
     const { good: originals } = catalogue;
-    const active = listActiveClusters(groupByCluster(originals), location.savedBy);
+    const active = listActive(listOwn(groupByCluster(originals), location.savedBy));
     if (active.length === 0) {
         throw new SnapshotRefused(
             `The bucket has no good snapshot of ${location.cluster} to copy.`,

@@ -6,7 +6,7 @@ import {
     type StateListener,
 } from "../../../provider/vault/snapshot/archive/archive";
 import { listSnapshots, newestFirst, newestNameFirst, type Catalogue } from "./catalogue";
-import { findCurrentCluster, findOnlyCluster, groupByCluster, type Cluster } from "./clusters";
+import { findOnlyCluster, type Cluster } from "./clusters";
 import { parseManifest, type Manifest } from "../../../provider/vault/snapshot/manifest";
 import {
     validateLocation,
@@ -27,7 +27,7 @@ export interface SnapshotRef {
 }
 
 /**
- * Finds a snapshot to restore, and reads its manifest, but not its archive.
+ * Finds a snapshot, and reads its manifest, but not its archive. A check takes the same one as a restore.
  * @param name the snapshot's name without folder and extension, or "latest" if the folder has only one cluster's
  * @throws SnapshotRefused if there is no such snapshot; StoreFailed
  */
@@ -38,24 +38,7 @@ export async function findSnapshot(
 ): Promise<SnapshotRef> {
     if (name !== "latest") return readSnapshot(store, location, name);
     const catalogue = await listSnapshots(store, location);
-    return selectLatest(catalogue, findOnlyCluster(groupByCluster(catalogue.good)), location);
-}
-
-/**
- * Finds a snapshot to verify or to drill. Here "latest" is the newest one of the cluster that is being saved today.
- * @throws SnapshotRefused, StoreFailed
- */
-export async function findSnapshotToCheck(
-    store: ObjectStore,
-    location: SnapshotLocation,
-    name: string,
-    warn: (text: string) => void,
-): Promise<SnapshotRef> {
-    if (name !== "latest") return readSnapshot(store, location, name);
-    const catalogue = await listSnapshots(store, location);
-    const { cluster, notice } = findCurrentCluster(groupByCluster(catalogue.good), location.savedBy);
-    if (notice !== undefined) warn(notice);
-    return selectLatest(catalogue, cluster, location);
+    return selectLatest(catalogue, findOnlyCluster(catalogue.good, location.savedBy), location);
 }
 
 /** Throws if the newest snapshot is damaged, or if times and names disagree. */

@@ -11,12 +11,7 @@ import {
     listSnapshots,
     type Catalogue,
 } from "../../../../workloads/vault/snapshot-jobs/catalogue";
-import {
-    findCurrentCluster,
-    groupByCluster,
-    predatesNames,
-    type CurrentCluster,
-} from "../../../../workloads/vault/snapshot-jobs/clusters";
+import { findOnlyCluster, type Cluster } from "../../../../workloads/vault/snapshot-jobs/clusters";
 import { containerSchema, readJobSetting } from "../../../../workloads/vault/snapshot-jobs/job-settings";
 import { requireNoNewerDamage } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { withStore } from "../../../vault/snapshot/run";
@@ -60,7 +55,7 @@ interface Jobs {
     readonly drillJob: Job | undefined;
 }
 
-type Check = (jobs: Jobs, current: CurrentCluster, now: Date, catalogue: Catalogue) => Verdict;
+type Check = (jobs: Jobs, cluster: Cluster | undefined, now: Date, catalogue: Catalogue) => Verdict;
 
 export function listSnapshotProbes(resources: readonly ExportedResource[]): readonly Probe[] {
     return listComponents(resources, "VaultBackup").flatMap(({ name, children }) => {
@@ -125,33 +120,29 @@ const JOB_PAGE = `"Run each job once" in ${locatePage("docs/start/snapshot-jobs.
 function judgeFolder(catalogue: Catalogue, jobs: Jobs, check: Check, now: Date): Verdict {
     try {
         const savedBy = jobs.saveJob.getSetting("SAVED_BY");
-        // A job without a name was deployed by a release up to 0.6.0, and has saved none of the later manifests.
-        const own = catalogue.good.filter((snapshot) => savedBy !== "" || predatesNames(snapshot));
-        const current = findCurrentCluster(groupByCluster(own), savedBy === "" ? undefined : savedBy);
-        requireNoNewerDamage(catalogue, current.cluster);
-        return check(jobs, current, now, catalogue);
+        const cluster = findOnlyCluster(catalogue.good, savedBy === "" ? undefined : savedBy);
+        requireNoNewerDamage(catalogue, cluster);
+        return check(jobs, cluster, now, catalogue);
     } catch (error) {
         if (!(error instanceof SnapshotRefused)) throw error;
-        const remedy = `Deploy the stack with this release, and run its jobs: see ${JOB_PAGE}.`;
-        return { state: "attention", text: error.problem, remedy };
+        return { state: "attention", text: error.problem, remedy: error.remedy };
     }
 }
 
-function checkNewest({ saveJob }: Jobs, { cluster, notice }: CurrentCluster, now: Date): Verdict {
+function checkNewest({ saveJob }: Jobs, cluster: Cluster | undefined, now: Date): Verdict {
     const remedy = `Run the save job, and read its log: see ${JOB_PAGE}.`;
     if (cluster === undefined)
         return { state: "attention", text: "The bucket has no snapshot of this backup.", remedy };
     const savedAt = getSavedTime(cluster.newest);
     const ageMs = now.getTime() - savedAt;
-    const saved = `The newest snapshot, ${cluster.newest.id}, was saved ${formatDuration(ageMs)} ago.`;
-    const text = notice === undefined ? saved : `${saved} ${notice}`;
+    const text = `The newest snapshot, ${cluster.newest.id}, was saved ${formatDuration(ageMs)} ago.`;
     const at = new Date(savedAt).toISOString();
     if (ageMs <= saveJob.maxAgeMs) return { state: "ok", text, at };
     return { state: "attention", text: `${text} ${describeMissedRun(saveJob)}`, remedy, at };
 }
 
 /** Checks the copy by its own contents, without the first bucket. */
-function checkCopy({ saveJob, copyJob }: Jobs, { cluster }: CurrentCluster, now: Date): Verdict {
+function checkCopy({ saveJob, copyJob }: Jobs, cluster: Cluster | undefined, now: Date): Verdict {
     const remedy = `If the first bucket has a newer snapshot, run the copy job, and read its log: see ${JOB_PAGE}.`;
     if (cluster === undefined) return { state: "attention", text: "The copy has no snapshot.", remedy };
     const savedAt = getSavedTime(cluster.newest);
@@ -170,7 +161,7 @@ function checkCopy({ saveJob, copyJob }: Jobs, { cluster }: CurrentCluster, now:
 /** Is content if a snapshot in the bucket has passed its drill, and no newer one has failed or is damaged. */
 function checkDrills(
     { saveJob, drillJob }: Jobs,
-    { cluster }: CurrentCluster,
+    cluster: Cluster | undefined,
     now: Date,
     catalogue: Catalogue,
 ): Verdict {

@@ -5,7 +5,7 @@
  */
 import { printThrough } from "../events";
 import { drillSnapshot, type DrillResult } from "./drill";
-import { findSnapshotToCheck, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
+import { findSnapshot, type SnapshotRef } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { PortcullisError } from "../../../../provider/shared/errors";
 import { writeReceipt, type Receipt } from "../../../../workloads/vault/snapshot-jobs/receipt";
 import { DrillFailed } from "./failed";
@@ -33,7 +33,7 @@ export async function drill(snapshotName: string, flags: DrillFlags): Promise<vo
         const reportMetrics = startMetrics(flags, "drill", report);
         return withStore(flags, async (store) => {
             const location = toSnapshotLocation(flags);
-            const snapshot = await findSnapshotToCheck(store, location, snapshotName, warnThrough(report));
+            const snapshot = await findSnapshot(store, location, snapshotName);
             const leaveReceipt = async (outcome: Receipt["result"]): Promise<void> => {
                 const receipt = {
                     snapshot: snapshot.manifest.id,

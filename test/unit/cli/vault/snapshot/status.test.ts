@@ -49,16 +49,17 @@ test.each([
     ["PSSS", `attention: The newest snapshot, ${idOf(1)}`],
     ["SSSS", "attention: The bucket has no snapshot of this backup"],
     ["ssss", "attention: The bucket has no snapshot of this backup"],
-    ["ozzz", "attention: The folder has snapshots of 2 clusters"],
-    ["PPPN", `ok: .* taken the place of another.* ${idOf(3)} of the cluster prod`],
+    ["zzzz", "attention: The bucket has no snapshot of this backup"],
+    ["PPPN", `attention: The folder has 2 series.* ${idOf(3)} of the cluster prod`],
+    ["PPNP", `ok: The newest snapshot, ${idOf(4)}`],
 ])("after the saves %s: %s", async (history, finding) => {
     expect((await check(await fillFolder(history, ORIGINS)))[0]).toMatch(new RegExp(`^${finding}`));
 });
 
 test.each([
-    ["oopp", `attention: The newest snapshot, ${idOf(2)}`],
-    ["popo", `ok: The newest snapshot, ${idOf(4)}`],
-])("a job of 0.6.0 answers for that release's snapshots alone, after %s", async (history, finding) => {
+    ["oooo", `ok: The newest snapshot, ${idOf(4)}`],
+    ["ozzz", "attention: The folder has 2 series"],
+])("a job of 0.6.0, which has no name, is judged by the whole folder after %s", async (history, finding) => {
     const unnamed = JSON.parse(
         JSON.stringify(resources).replaceAll(`"${savedBy}"`, '""'),
     ) as typeof resources;
@@ -74,7 +75,7 @@ test.each<[string, string, string]>([
     ["PPPP", "9 passed", "unknown: No drill"],
     ["PPPS", "4 passed", "unknown: No drill"],
     ["PPPS", "3 passed, 4 failed", "ok: "],
-    ["PPPN", "3 passed", "unknown: No drill"],
+    ["PPPN", "4 passed", "attention: The folder has 2 series"],
 ])("after the saves %s and the drills %s: %s", async (history, drills, finding) => {
     const store = await fillFolder(history, ORIGINS);
     for (const drill of drills.split(", "))

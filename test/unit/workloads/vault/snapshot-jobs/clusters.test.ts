@@ -2,7 +2,7 @@
 import { describe, expect, test } from "@jest/globals";
 import { copySnapshots } from "../../../../../workloads/vault/snapshot-jobs/copy";
 import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
-import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vault/snapshot-jobs/verify";
+import { findSnapshot } from "../../../../../workloads/vault/snapshot-jobs/verify";
 import { buildArchive, LOCATION, MemoryStore } from "../../../provider/vault/snapshot/fixture";
 import { fillFolder, idOf, listDays, PROD, recordDrill, STAGING } from "./folder";
 
@@ -189,7 +189,7 @@ describe("prune", () => {
 
 describe("latest", () => {
     test.each(["ps", "pn", "PN", "PC", "PJ", "Pn", "oz"])(
-        "is refused for a restore after %s",
+        "is refused, with each cluster's newest, after %s",
         async (history) => {
             const store = await fill(history);
             await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
@@ -206,7 +206,7 @@ describe("latest", () => {
         },
     );
 
-    test.each(["pcp", "PcP", "psp", "PSP", "pnpnp", "PNPNP", "ppnn"])(
+    test.each(["pcp", "PcP", "psp", "PSP", "pnpnp", "PNPNP", "ppnn", "oos"])(
         "is refused after %s",
         async (history) => {
             await expect(findSnapshot(await fill(history), LOCATION, "latest")).rejects.toThrow(
@@ -228,32 +228,32 @@ describe("latest", () => {
         expect((await findSnapshot(store, LOCATION, "latest")).manifest).toEqual(manifest);
     });
 
-    const findToCheck = async (store: MemoryStore, savedBy?: string) => {
-        const warnings: string[] = [];
-        const warn = (text: string) => void warnings.push(text);
-        const { manifest } = await findSnapshotToCheck(store, { ...LOCATION, savedBy }, "latest", warn);
-        return [manifest.id, warnings.length];
-    };
+    const findToCheck = async (store: MemoryStore, savedBy: string) =>
+        (await findSnapshot(store, { ...LOCATION, savedBy }, "latest")).manifest.id;
 
-    test.each<[string, string | undefined, number, number]>([
-        ["PSS", "prod", 1, 0],
-        ["ooo", "prod", 3, 0],
-        ["PCC", "prod", 1, 0],
-        ["oSS", "prod", 1, 0],
-        ["Pii", "prod", 1, 0],
-        ["PPN", "prod", 3, 1],
-        ["ppn", undefined, 3, 1],
-        ["oop", undefined, 3, 0],
-        ["pnp", undefined, 3, 1],
-    ])("to check after %s, for %s, is that of day %d", async (history, savedBy, day, warnings) => {
-        expect(await findToCheck(await fill(history), savedBy)).toEqual([idOf(day), warnings]);
+    test.each<[string, number]>([
+        ["PSS", 1],
+        ["PCC", 1],
+        ["Pii", 1],
+        ["ooP", 3],
+        ["PNP", 3],
+        ["PnP", 3],
+    ])("of a backup is, after %s, that of day %d", async (history, day) => {
+        expect(await findToCheck(await fill(history), "prod")).toBe(idOf(day));
     });
 
-    test.each(["ps", "Pn", "oz", "oos", "pnpn"])("to check is refused after %s", async (history) => {
-        await expect(findToCheck(await fill(history))).rejects.toThrow("has snapshots of 2 clusters");
+    test("is never that of a cluster in a lost one's place, until that is restored or deleted", async () => {
+        const [restored, deleted] = [await fill("PNN"), await fill("PNN")];
+        await expect(findToCheck(restored, "prod")).rejects.toThrow(
+            /2 series of snapshots.*restore the lost one's.*"vault\/<snapshot>."/s,
+        );
+        restored.addSnapshot(await buildArchive(), 4, ORIGINS.P);
+        expect(await findToCheck(restored, "prod")).toBe(idOf(4));
+        await deleted.delete([`vault/${idOf(1)}.snap`, `vault/${idOf(1)}.snap.json`]);
+        expect(await findToCheck(deleted, "prod")).toBe(idOf(3));
     });
 
-    test.each(["SS", "ss"])("to check is never another backup's, after %s", async (history) => {
+    test.each(["SS", "ss", "zz"])("to check is never another backup's, after %s", async (history) => {
         await expect(findToCheck(await fill(history), "prod")).rejects.toThrow("that prod saved");
     });
 
@@ -262,7 +262,7 @@ describe("latest", () => {
         async (history) => {
             const store = await fill(history);
             store.objects.set(`vault/${idOf(3)}.snap`, Buffer.of());
-            expect(await findToCheck(store, "prod")).toEqual([idOf(1), 0]);
+            expect(await findToCheck(store, "prod")).toBe(idOf(1));
             await expect(findToCheck(store, "staging")).rejects.toThrow("was changed");
         },
     );

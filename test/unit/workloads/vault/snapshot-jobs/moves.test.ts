@@ -1,7 +1,7 @@
 /** Tests series that change their name or their server, beside the clones that look like them. */
 import { describe, expect, test } from "@jest/globals";
 import { pruneSnapshots } from "../../../../../workloads/vault/snapshot-jobs/prune";
-import { findSnapshot, findSnapshotToCheck } from "../../../../../workloads/vault/snapshot-jobs/verify";
+import { findSnapshot } from "../../../../../workloads/vault/snapshot-jobs/verify";
 import { LOCATION, type MemoryStore } from "../../../provider/vault/snapshot/fixture";
 import { fillFolder, idOf, listDays, PROD, recordDrill, STAGING, type Origins } from "./folder";
 
@@ -22,11 +22,10 @@ const ORIGINS: Origins = {
 const fill = (history: string) => fillFolder(history, ORIGINS);
 const prune = (store: MemoryStore, keepLast: number, savedBy?: string) =>
     pruneSnapshots(store, { ...LOCATION, savedBy }, keepLast);
-const verify = (store: MemoryStore) => findSnapshotToCheck(store, LOCATION, "latest", () => undefined);
+const findLatest = (store: MemoryStore) => findSnapshot(store, LOCATION, "latest");
 
 async function expectLatest(store: MemoryStore, day: number): Promise<void> {
-    expect((await verify(store)).manifest.id).toBe(idOf(day));
-    expect((await findSnapshot(store, LOCATION, "latest")).manifest.id).toBe(idOf(day));
+    expect((await findLatest(store)).manifest.id).toBe(idOf(day));
 }
 
 describe("a cluster that is restored into an empty one at another address", () => {
@@ -47,23 +46,21 @@ describe("a cluster that is restored into an empty one at another address", () =
     });
 
     test.each(["OeO", "OSM", "OeMeM"])("is not assumed after %s", async (history) => {
-        await expect(verify(await fill(history))).rejects.toThrow("2 clusters");
+        await expect(findLatest(await fill(history))).rejects.toThrow("2 series");
     });
 });
 
 describe("a backup with another name may be a clone's", () => {
     test.each(["ONp", "ONNNN", "OCCCC", "ONONNN"])("so it never takes over, after %s", async (history) => {
         const store = await fill(history);
-        const text = "one id under the names old and new";
-        await expect(verify(store)).rejects.toThrow(text);
-        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(text);
+        await expect(findLatest(store)).rejects.toThrow(/series of snapshots.*saved by new.*saved by old/);
         await prune(store, 1, "new");
         expect(await listDays(store)).toContain(history.lastIndexOf("O") + 1);
     });
 
     test("until the old name's snapshots are deleted, as the notice says", async () => {
         const store = await fill("ONN");
-        expect((await prune(store, 1, "new")).notice).toMatch(/saved by old.*Delete those/);
+        expect((await prune(store, 1, "new")).notice).toMatch(/saved by old.*delete the objects/);
         await store.delete([...store.objects.keys()].filter((key) => key.startsWith(`vault/${idOf(1)}.`)));
         await expectLatest(store, 3);
     });

@@ -3,11 +3,7 @@ import { describe, expect, test } from "@jest/globals";
 import { SnapshotRefused } from "../../../../../provider/vault/snapshot/errors";
 import type { Manifest } from "../../../../../provider/vault/snapshot/manifest";
 import type { StoredSnapshot } from "../../../../../workloads/vault/snapshot-jobs/catalogue";
-import {
-    findCurrentCluster,
-    findOnlyCluster,
-    groupByCluster,
-} from "../../../../../workloads/vault/snapshot-jobs/clusters";
+import { findOnlyCluster } from "../../../../../workloads/vault/snapshot-jobs/clusters";
 import { selectForPruning } from "../../../../../workloads/vault/snapshot-jobs/prune";
 import { buildManifest } from "../../../../support/vault/snapshot/manifests";
 
@@ -29,7 +25,7 @@ class World {
     random = (): number => (this.state = (this.state * 48_271) % 2_147_483_647) / 2_147_483_647;
     next = (): number => (this.count += 1);
     has = (id: string): boolean => this.good.some((each) => each.id === id);
-    findLatest = () => findOnlyCluster(groupByCluster(this.good))?.newest.id;
+    findLatest = () => findOnlyCluster(this.good)?.newest.id;
 }
 
 /** As on the real servers, the id follows the data, and only a rebuild sets the Raft index back. */
@@ -103,8 +99,7 @@ class Server {
     expectOwnSeries(spare: number): void {
         expect(this.listKept().slice(-KEEP_LAST)).toEqual(this.saved.slice(-KEEP_LAST));
         expect(this.listKept().length).toBeLessThanOrEqual(KEEP_LAST + spare);
-        const { cluster } = findCurrentCluster(groupByCluster(this.world.good), this.savedBy);
-        expect(cluster?.newest.id).toBe(this.saved.at(-1)?.id);
+        expect(findOnlyCluster(this.world.good, this.savedBy)?.newest.id).toBe(this.saved.at(-1)?.id);
     }
 }
 
