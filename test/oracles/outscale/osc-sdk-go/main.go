@@ -33,7 +33,7 @@ func main() {
 		fmt.Println(current.AccessKey, current.Region)
 		return
 	}
-	if !strings.HasPrefix(current.Endpoints.API, "https://127.0.0.1:") {
+	if !strings.HasPrefix(current.Endpoints[profile.OscServiceApi], "https://127.0.0.1:") {
 		log.Fatal("the profile does not lead to the emulator")
 	}
 	client, err := osc.NewClient(current, options.WithoutLogging())

@@ -127,6 +127,7 @@ for (const [product, find] of [
                 // As systemd does, if the server has ended at a failed write.
                 if (!served.node.isRunning()) await served.startServer();
             }
+            for (const served of agents.served()) await served.waitForReport(/ready to serve/);
             await assertRecovered();
         });
 
