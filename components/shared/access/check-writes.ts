@@ -5,7 +5,7 @@ import { markRefused } from "../../../provider/shared/text/log-entries";
 import { maskError } from "../../../provider/shared/text/mask-arguments";
 import { listResolvedSecrets } from "../arguments/secret-values";
 import { overtaking } from "../children/completion";
-import type { Grant } from "../grants/grants";
+import { findDeployed, type Grant } from "../grants/grants";
 import type { Decision } from "./decide";
 import type { Check } from "./declaration";
 import type { Table } from "./table";
@@ -22,11 +22,13 @@ export function checkEachWrite(
     );
     writes.beforeWrite = async (grant) => {
         // Not earlier: the verdict may itself wait for the write of an identity provider (docs/adr/0074).
-        if (hasPassed && !pulumi.runtime.isDryRun() && !writes.isCreated(grant))
+        if (hasPassed && !pulumi.runtime.isDryRun())
             await refuseInHook(context, async () => {
-                if (overtaking.has(grant.resource)) throw overtakingError(grant);
+                // A replacement is a create, but takes the old object away too.
+                if (overtaking.has(grant.resource) && findDeployed(grant, (await update.last).children))
+                    throw overtakingError(grant);
                 // It does not wait for the rights, which may depend on the grant.
-                await table.decideRefreshed(true);
+                if (!writes.isCreated(grant)) await table.decideRefreshed(true);
             });
         void table.printEarly();
         await update.release(grant);

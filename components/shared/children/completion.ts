@@ -50,15 +50,34 @@ export async function isLeftOut(resource: unknown): Promise<boolean> {
     if (!pulumi.CustomResource.isInstance(resource) || pulumi.runtime.isDryRun()) return false;
     // What only stands for a URN has no id.
     if (Reflect.get<object, string>(resource, "id") === undefined) return false;
-    return (await valueIfKnown(resource.id)) === undefined && !(await wasSkipped(resource));
+    if ((await valueIfKnown(resource.id)) !== undefined || (await wasSkipped(resource))) return false;
+    return !(await hasLostInputs(resource, declaredInputs.get(resource) ?? {}));
+}
+
+const declaredInputs = new WeakMap<pulumi.Resource, pulumi.Inputs>();
+
+/** Tells a create that has failed from one that is left out. The SDK gives only the latter its inputs as outputs. */
+export async function hasLostInputs(resource: object, inputs: pulumi.Inputs): Promise<boolean> {
+    const found = Object.entries(inputs).map(async ([key, input]) => {
+        const output: unknown = Reflect.get(resource, key);
+        const isComparable =
+            pulumi.Output.isInstance(output) && (await valueIfKnown(pulumi.output(input))) !== undefined;
+        return isComparable ? (await valueIfKnown(output)) === undefined : [];
+    });
+    const areLost = (await Promise.all(found)).flat();
+    return areLost.length > 0 && !areLost.includes(false);
 }
 
 /** The children that should have waited for one that is left out. */
 export const overtaking = new WeakSet<pulumi.Resource>();
 
 /** Under `--exclude`, Pulumi would store a dependency on a child that does not exist, and then refuse its own state. */
-export function dropSkippedDependencies({ resource }: pulumi.ResourceTransformationArgs): void {
+export function dropSkippedDependencies({
+    resource,
+    props: inputs,
+}: pulumi.ResourceTransformationArgs): void {
     if (!hasRealEngine() || pulumi.runtime.isDryRun()) return;
+    declaredInputs.set(resource, inputs);
     const filter = async (dependency: unknown): Promise<unknown> => {
         const value: unknown = await dependency;
         if (Array.isArray(value)) return Promise.all(value.map(filter));

@@ -76,7 +76,7 @@ export class GateUpdate {
         try {
             const [stale, leftovers] = await Promise.all([
                 findStaleGrants(this.context, last, examined, this.writes, findKind),
-                findLeftovers(this.context, last.pending, this.grants.listOwn(), findKind),
+                findLeftovers(this.context, last.pending, examined, findKind),
             ]);
             if (stale.length + leftovers.length === 0) return undefined;
             return disagreementError(name, getFullStackName(), stale, leftovers).message;

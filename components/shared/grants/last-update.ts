@@ -80,7 +80,9 @@ export function describeBefore(last: LastUpdate, children = last.children): Befo
     const all = findDrift(digests, last.children, children);
     const drift = all.flatMap((each) => {
         const written = findDeployed(each, pending)?.properties;
-        const properties = each.properties?.filter((key) => written?.includes(key) !== true);
+        // A write that replaces the object also generates a new name for it.
+        const explained = written ? [...written, "name"] : [];
+        const properties = each.properties?.filter((key) => !explained.includes(key));
         return written !== undefined && !properties?.length ? [] : { ...each, properties };
     });
     const hasNewGrant = pending.some(

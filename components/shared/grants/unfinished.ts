@@ -120,21 +120,25 @@ class Lookup extends pulumi.CustomResource {
 
 /**
  * Finds the objects that an unfinished update has created, and that no resource holds.
- * @param grants those of this run that take an object over by writing it again
+ * @param examined the grants of this run, which take an object over by writing it again
  */
 export async function findLeftovers(
     { readResources }: Pick<LookupContext, "readResources">,
     pending: readonly Write[],
-    grants: readonly Grant[],
+    examined: readonly Pick<Examined, "grant" | "outputs">[],
     findKind: FindKind,
 ): Promise<Leftover[]> {
     const creates = pending.flatMap(({ type, created }) => created.map((each) => ({ ...each, type })));
     const found = creates.map(async ({ type, ...created }) => {
         const kind = await findKind(type);
         if (kind === undefined) return [];
-        const declared = grants
-            .filter((grant) => grant.type === type)
-            .map((grant) => resolveInputs(grant, kind.naming));
+        const declared = examined
+            .filter(({ grant }) => grant.type === type)
+            .map(async ({ grant, outputs = {} }) => {
+                const inputs = await resolveInputs(grant, kind.naming);
+                // With a generated name, each create makes another object.
+                return kind.naming.includes("name") && inputs.name === undefined ? outputs : inputs;
+            });
         const holders = [
             ...(await readResources(type)).map(({ outputs }) => outputs),
             ...(await Promise.all(declared)),

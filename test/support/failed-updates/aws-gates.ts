@@ -306,7 +306,7 @@ function describeRoles(
     return {
         gate,
         changes: ["another label", "a label that passes to another role"],
-        samples: { "another label": `PutRolePolicy master ssh-${argument}-primary` },
+        samples: { "a label that passes to another role": `PutRolePolicy master ssh-${argument}-primary` },
         killedChanges: ["a second role", "a label that passes to another role"],
         kill: ["a second role", `PutRolePolicy other ssh-${argument}-second`],
         async open(surroundings) {

@@ -161,7 +161,9 @@ export function describeSamples(gateCase: GateCase): void {
         for (const [change, name = ""] of Object.entries(gateCase.samples))
             it(`keeps the old way in if ${name} fails for ${change}`, async () => {
                 const { user } = open();
-                assert.notEqual(await user.interrupt(change, { name }, { continueOnError: true }), "");
+                const error = await user.interrupt(change, { name }, { continueOnError: true });
+                assert.notEqual(error, "");
+                assert.doesNotMatch(error, /leaves out/);
                 await user.deploy();
             });
 

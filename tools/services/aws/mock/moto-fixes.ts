@@ -140,7 +140,10 @@ function formToXml(form: Form, prefix: string): string | undefined {
         .join("");
 }
 
-/** moto drops the description of a security group rule that refers to another group, and a change of that group. */
+/**
+ * moto drops the description of a security group rule that refers to another group, and a change of that group. For a
+ * rule's unknown id, it has another error than AWS, which the provider does not take for a rule that is gone.
+ */
 function fixSecurityGroupRules(): Handlers {
     const descriptions = new Map<string | undefined, string>();
     const groups = new Map<string | undefined, string | undefined>();
@@ -155,7 +158,15 @@ function fixSecurityGroupRules(): Handlers {
         if (description !== undefined) descriptions.set(ruleId, description);
         return response;
     };
+    const renameError: Handler = async ({ form }, next) => {
+        const response = await next();
+        if (!("SecurityGroupRuleId.1" in form)) return response;
+        const text = response.body.toString().replace("InvalidPermission.", "InvalidSecurityGroupRuleId.");
+        return { ...response, body: Buffer.from(text) };
+    };
     return {
+        "ec2:RevokeSecurityGroupIngress": renameError,
+        "ec2:RevokeSecurityGroupEgress": renameError,
         "ec2:AuthorizeSecurityGroupIngress": storeDescription,
         "ec2:AuthorizeSecurityGroupEgress": storeDescription,
         "ec2:ModifySecurityGroupRules"({ form }, next) {

@@ -163,6 +163,16 @@ describe("the next run", () => {
         expect(describeBefore({ ...last, pending: [] })).toMatchObject({ mayDiffer: true, isAhead: false });
     });
 
+    test("does not take the generated name of an unfinished replacement for a change by hand", () => {
+        const children = [{ ...toChild("new"), outputs: { assumeRolePolicy: "new", name: "ci-2" } }];
+        const digests = DIGESTS.map((each) => ({
+            ...each,
+            values: { ...each.values, name: digestValue("ci-1") },
+        }));
+        const before = describeBefore({ children, attempt: toAttempt(), digests, pending: [WRITE] });
+        expect(before).toMatchObject({ mayDiffer: false, isAhead: true });
+    });
+
     test("finds a revert that `--exclude` has kept from a grant", () => {
         const digests = { input: "old", actual: "new", last: "old" };
         expect([lacksChange(digests, false, true), lacksChange(digests, false, false)]).toEqual([
@@ -232,6 +242,18 @@ describe("the service", () => {
         for (const holder of [{ name: "ci" }, { name: "former", id: "ci-id" }])
             expect(await find("new", [holder])).toEqual([]);
         expect(await find("another team's")).toEqual([]);
+    });
+
+    test("shows a lost object with a generated name, although the retry has created another", async () => {
+        const retry = (name: string | undefined, ...names: string[]) =>
+            findLeftovers(
+                { readResources: () => Promise.resolve([]) },
+                [{ ...toWrite(), created: [{ child: "sso-ci", values: { name }, secrets: [] }] }],
+                [{ grant: { ...GRANT, props: { name } } as never, outputs: { name: names.at(-1) } }],
+                () => Promise.resolve(toKind(...names.map((each) => ({ name: each })))),
+            );
+        expect(await retry(undefined, "ci-1", "ci-2")).toEqual([{ child: "sso-ci", remove: "delete ci-1" }]);
+        expect([await retry(undefined, "ci-2"), await retry("ci", "ci")]).toEqual([[], []]);
     });
 
     test("keeps a secret name out of the command", async () => {
