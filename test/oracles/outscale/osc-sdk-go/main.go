@@ -21,7 +21,7 @@ func check(err error) {
 
 func main() {
 	if os.Args[1] == "use" {
-		file, err := profile.LoadConfigFile("")
+		file, err := profile.LoadConfigFile(profile.NewOptions())
 		check(err)
 		check(file.SetDefault(os.Args[2]))
 		check(file.Save())
