@@ -135,7 +135,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
             ...comments,
         ]);
         const usual = markupOf(expected);
-        assert.match(usual.words, /^Project Preview of : refused \[!CAUTION\]/);
+        assert.match(usual.words, /^Project Preview of : refused\. 1 gains access \[!CAUTION\]/);
         for (const [index, html] of rendered.entries()) {
             const { elements, words } = markupOf(html);
             const shown = JSON.stringify(samples[index]);
@@ -143,7 +143,7 @@ describe("the comment of a pull request, rendered as GitHub does", function () {
             assert.deepEqual(unknown, [], `${shown}\n${html}`);
             assert.match(
                 words,
-                /^Project Preview of : refused( \[!(CAUTION|WARNING)\]| \((mandatory|advisory)\) on)+ What the preview printed$/,
+                /^Project Preview of : refused\. 1 gains access( \[!(CAUTION|WARNING)\]| \((mandatory|advisory)\) on)+ The steps and the other messages$/,
                 `${shown}\n${html}`,
             );
             const [told = ""] = html.split("<details>");

@@ -170,15 +170,19 @@ describe("clients configured by SdkProfile", function () {
             rmSync(join(home, ".osc"), { recursive: true, force: true });
         });
 
-        it("chooses the same key and region as this package", async () => {
+        it("chooses the same key and region as this package, unless both a profile and keys are set", async () => {
             await run(["use", "other"]);
             const keys = { OSC_ACCESS_KEY: "ENV", OSC_SECRET_KEY: "x" };
             const named = { OSC_PROFILE: "sdk-bare" };
-            for (const environment of [{}, keys, named, { ...keys, ...named }, { OSC_REGION: "us-west-1" }]) {
+            const choose = (environment: Record<string, string>): string => {
                 const readFile = (file: string): string => readFileSync(file, "utf8");
                 const { accessKey, region } = resolveSettings({ arguments: {}, environment, home, readFile });
-                assert.equal(`${accessKey} ${region}`, await run(["current"], environment));
-            }
+                return `${accessKey} ${region}`;
+            };
+            for (const environment of [{}, keys, named, { OSC_REGION: "us-west-1" }])
+                assert.equal(choose(environment), await run(["current"], environment));
+            assert.equal(await run(["current"], { ...keys, ...named }), choose(named));
+            assert.match(choose({ ...keys, ...named }), /^ENV /);
         });
 
         it("saves the file without drift, and passes a closed gate after an update", async () => {
