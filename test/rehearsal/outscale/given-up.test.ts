@@ -83,10 +83,7 @@ describe("a rotation that is interrupted and given up", function () {
 
     it("for the one before: it is taken back until its certificates were handed out, and then finished", async () => {
         const counts = await everywhere(rotation, await account(), rotation.before);
-        assert.equal(counts["refused, then deployed"], 0);
-        // Where the answer to the new rule's creation was lost, no state knows the rule, which names the authority.
-        // Each stop has its own order of calls, and a few of them fall on that one.
-        assert.ok([1, 2, 3].includes(counts["refused, then refused"]));
+        assert.equal(counts["refused, then deployed"] + counts["refused, then refused"], 0);
         assert.notEqual(counts.deployed, 0);
     });
 
