@@ -56,7 +56,11 @@ describe("a gate that 0.3.0 has deployed", function () {
                     /would lock out/,
                 );
             const { messages, warnings } = await stack.preview(declare(loadCurrent));
-            assert.doesNotMatch([...messages, ...warnings].join("\n"), /Who gets in|did not finish/i);
+            const printed = [...messages, ...warnings].join("\n");
+            assert.doesNotMatch(printed, /did not finish/i);
+            // An upgrade step announces that workloads get Vault's ordinary tokens.
+            if (kind === "VaultAccess") assert.match(printed, /: 4 gain access\n[^]*to service tokens/);
+            else assert.doesNotMatch(printed, /Who gets in/i);
             await stack.update(declare(loadCurrent));
             assert.deepEqual((await stack.preview(declare(loadCurrent))).changes, []);
         });
