@@ -42,6 +42,11 @@ function runOctl(api: OutscaleApi, command: string): Promise<unknown> {
     return api.call(action as "ReadCas", Object.fromEntries(flags) as never);
 }
 
+/** A key that somebody has ended is replaced, and its successor expires a little later. */
+function countDays(until: string | null | undefined): number | undefined {
+    return until ? Math.round((Date.parse(until) - Date.now()) / 86_400_000) : undefined;
+}
+
 async function observe(api: OutscaleApi) {
     const { ApiAccessRules } = await api.call("ReadApiAccessRules", {});
     const { AccessKeys } = await api.call("ReadAccessKeys", {});
@@ -49,7 +54,7 @@ async function observe(api: OutscaleApi) {
         rules: ApiAccessRules.map(({ IpRanges, CaIds, Cns }) =>
             JSON.stringify([IpRanges, CaIds, Cns]),
         ).sort(),
-        keys: AccessKeys.map(({ State, ExpirationDate }) => [State, ExpirationDate].join()).sort(),
+        keys: AccessKeys.map(({ State, ExpirationDate }) => [State, countDays(ExpirationDate)].join()).sort(),
     };
 }
 
