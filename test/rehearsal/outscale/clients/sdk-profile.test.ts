@@ -174,7 +174,7 @@ describe("clients configured by SdkProfile", function () {
             await run(["use", "other"]);
             const keys = { OSC_ACCESS_KEY: "ENV", OSC_SECRET_KEY: "x" };
             const named = { OSC_PROFILE: "sdk-bare" };
-            const choose = (environment: Record<string, string>): string => {
+            const choose = (environment: NodeJS.ProcessEnv): string => {
                 const readFile = (file: string): string => readFileSync(file, "utf8");
                 const { accessKey, region } = resolveSettings({ arguments: {}, environment, home, readFile });
                 return `${accessKey} ${region}`;
