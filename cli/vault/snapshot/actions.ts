@@ -11,7 +11,8 @@ import {
     listSnapshots,
     type StoredSnapshot,
 } from "../../../workloads/vault/snapshot-jobs/catalogue";
-import { describeOrigin, groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
+import { describeOrigin } from "../../../provider/vault/snapshot/manifest";
+import { groupByCluster } from "../../../workloads/vault/snapshot-jobs/clusters";
 import { findSnapshot } from "../../../workloads/vault/snapshot-jobs/verify";
 import { printThrough } from "./events";
 import { startMetrics } from "./metrics";

@@ -43,7 +43,7 @@ export class VaultRefusal extends VaultCallError {
             problem: `The Vault server ${host === undefined ? "" : `at ${host} `}refused ${call}: HTTP ${status}${serverMessages.length === 0 ? "" : ` (${serverMessages.join("; ")})`}.`,
             remedy: reportsInvalidCertificate(serverMessages)
                 ? INVALID_CERTIFICATE_REMEDY
-                : getStatusRemedy(status),
+                : getStatusRemedy(status, call),
         });
         this.name = "VaultRefusal";
     }
@@ -89,7 +89,9 @@ export class VaultUnusableAnswer extends VaultCallError {
     }
 }
 
-function getStatusRemedy(status: number): string {
+function getStatusRemedy(status: number, call: string): string {
+    if (call.endsWith("/login") && [400, 403].includes(status))
+        return "Check that the auth method is enabled at that path, and knows these credentials. A Vault that was initialised again has lost both, and a restore brings back those of its snapshot.";
     switch (status) {
         case 301:
         case 302:

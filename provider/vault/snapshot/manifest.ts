@@ -61,6 +61,11 @@ export function getInventorySpan({ inventory, inventoryAfter }: Manifest): Inven
     return inventory === undefined ? undefined : [inventory, inventoryAfter ?? inventory];
 }
 
+export function describeOrigin({ clusterId, address, host, savedBy }: Manifest): string {
+    const by = savedBy ? ` (saved by ${savedBy})` : host && ` (saved on ${host})`;
+    return `the cluster ${clusterId}${address ? ` at ${address}` : ""}${by ?? ""}`;
+}
+
 export function serializeManifest(manifest: Manifest): string {
     return `${JSON.stringify(manifest, null, 2)}\n`;
 }

@@ -1,6 +1,6 @@
 /** Sorts a folder's snapshots into one series for each cluster, and finds the one that a command is for (docs/adr/0010). */
 import { SnapshotRefused } from "../../../provider/vault/snapshot/errors";
-import type { Manifest } from "../../../provider/vault/snapshot/manifest";
+import { describeOrigin } from "../../../provider/vault/snapshot/manifest";
 import { joinNamesTruncated } from "../../../provider/shared/text/join-names";
 import { lastSavedFirst, type StoredSnapshot } from "./catalogue";
 import { findTurns } from "./turns";
@@ -97,11 +97,16 @@ export function isAmbiguous(clusters: readonly Cluster[]): boolean {
 export function findOnlyCluster(all: readonly StoredSnapshot[], savedBy?: string): Cluster | undefined {
     const clusters = listOwn(groupByCluster(all), savedBy);
     const [latest, ...earlier] = clusters;
-    if (latest === undefined) return undefined;
-    if (!isAmbiguous(clusters) && earlier.every((other) => findLastBefore(latest, other))) return latest;
+    if (isAmbiguous(clusters))
+        throw new SnapshotRefused(
+            describeSeveral(clusters),
+            `Name the snapshot. ${describeRemedy(clusters)}`,
+        );
+    const lost = latest && earlier.find((other) => !findLastBefore(latest, other));
+    if (!lost) return latest;
     throw new SnapshotRefused(
-        describeSeveral(clusters),
-        `Name the snapshot that you want. A cluster that has taken a lost one's place does not have its data, until you restore the lost one's. ${describeRemedy(clusters)}`,
+        `Vault was initialised again, so it may be empty. The last snapshot from before is ${describeSnapshots([lost.newest])}, and the newest is ${describeSnapshots([latest.newest])}.`,
+        `If the earlier cluster was lost, restore its snapshot by name, and save once. If you have replaced it on purpose, give the new one its own --cluster. ${describeDeletion(clusters)}`,
     );
 }
 
@@ -113,7 +118,7 @@ export function describeSeveral(clusters: readonly Cluster[]): string {
 }
 
 export function describeRemedy(clusters: readonly Cluster[]): string {
-    return `If two clusters are in use, give all commands of each a --saved-by or --cluster of its own, and save once. ${describeDeletion(clusters)}`;
+    return `If two clusters are in use, give each its own --cluster, or give its jobs their own --saved-by and save once. ${describeDeletion(clusters)}`;
 }
 
 /** Says how to delete snapshots, which no command does for another cluster. */
@@ -125,9 +130,4 @@ export function describeDeletion([cluster]: readonly Cluster[]): string {
 export function describeSnapshots(snapshots: readonly StoredSnapshot[]): string {
     const names = snapshots.map(({ id, manifest }) => `${id} of ${describeOrigin(manifest)}`);
     return joinNamesTruncated(names, MAX_NAMES);
-}
-
-export function describeOrigin({ clusterId, address, host, savedBy }: Manifest): string {
-    const by = savedBy ? ` (saved by ${savedBy})` : host && ` (saved on ${host})`;
-    return `the cluster ${clusterId}${address ? ` at ${address}` : ""}${by ?? ""}`;
 }

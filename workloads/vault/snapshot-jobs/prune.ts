@@ -91,7 +91,7 @@ function describeSpared(cluster: series.Cluster, clusters: readonly series.Clust
             (own.includes(other) || series.hasReplaced(cluster, other) || mayBeOwn(other)),
     );
     if (spared.length === 0) return undefined;
-    return `Prune leaves what another cluster may have saved, up to ${series.describeSnapshots(spared.map(({ newest }) => newest))}. ${series.describeDeletion(spared)}`;
+    return `Prune leaves other series alone. They end with ${series.describeSnapshots(spared.map(({ newest }) => newest))}. If a cluster was lost, restore it from its own series. ${series.describeDeletion(spared)}`;
 }
 
 /**

@@ -53,7 +53,7 @@ function selectLatest(
     if (newest === undefined || newestByName === undefined) {
         throw new SnapshotRefused(
             `The bucket has no good snapshot of ${folder}${savedBy === undefined ? "" : ` that ${savedBy} saved`}.`,
-            "Check bucket, prefix and cluster, which is the name of the snapshots' folder. If Vault is running, you can save a snapshot now: `portcullis snapshot save` takes the same options, plus the options for its Vault role.",
+            `Check ${savedBy === undefined ? "" : "--saved-by, "}bucket, prefix and cluster, which is the name of the snapshots' folder. If Vault is running, you can save a snapshot now: \`portcullis snapshot save\` takes the same options, plus the options for its Vault role.`,
         );
     }
     // Of two saves that overlap, the one that began first may end last.

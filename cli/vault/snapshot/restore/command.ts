@@ -5,7 +5,7 @@ import { requireUnsealed } from "./health";
 import { invalidSettingError } from "../../../../provider/vault/snapshot/errors";
 import { restoreSnapshot } from "./restore";
 import { checkSnapshotFile, restoreFile } from "./restore-file";
-import { describeOrigin } from "../../../../workloads/vault/snapshot-jobs/clusters";
+import { describeOrigin } from "../../../../provider/vault/snapshot/manifest";
 import { findSnapshot } from "../../../../workloads/vault/snapshot-jobs/verify";
 import { ask } from "../../../shared/terminal/questions";
 import { formatSize } from "../../../shared/terminal/report";

@@ -50,7 +50,7 @@ test.each([
     ["SSSS", "attention: The bucket has no snapshot of this backup"],
     ["ssss", "attention: The bucket has no snapshot of this backup"],
     ["zzzz", "attention: The bucket has no snapshot of this backup"],
-    ["PPPN", `attention: The folder has 2 series.* ${idOf(3)} of the cluster prod`],
+    ["PPPN", `attention: Vault was initialised again.* ${idOf(3)} of the cluster prod`],
     ["PPNP", `ok: The newest snapshot, ${idOf(4)}`],
 ])("after the saves %s: %s", async (history, finding) => {
     expect((await check(await fillFolder(history, ORIGINS)))[0]).toMatch(new RegExp(`^${finding}`));
@@ -75,7 +75,7 @@ test.each<[string, string, string]>([
     ["PPPP", "9 passed", "unknown: No drill"],
     ["PPPS", "4 passed", "unknown: No drill"],
     ["PPPS", "3 passed, 4 failed", "ok: "],
-    ["PPPN", "4 passed", "attention: The folder has 2 series"],
+    ["PPPN", "4 passed", "attention: Vault was initialised again"],
 ])("after the saves %s and the drills %s: %s", async (history, drills, finding) => {
     const store = await fillFolder(history, ORIGINS);
     for (const drill of drills.split(", "))

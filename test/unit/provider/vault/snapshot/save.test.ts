@@ -174,6 +174,11 @@ test("a rejected login does not show the secret id", async () => {
     await expect(save()).rejects.toThrow("(invalid [secret])");
 });
 
+test.each([400, 403])("a login that gets HTTP %d is not told to use an administrator", async (status) => {
+    vault.answer({ "POST auth/approle/login": refuse(status) });
+    await expect(save()).rejects.toThrow("Check that the auth method is enabled");
+});
+
 test("a role inside a namespace is told why it cannot save", async () => {
     vault.answer({
         "POST team/auth/approle/login": { auth: { client_token: "s.job" } },

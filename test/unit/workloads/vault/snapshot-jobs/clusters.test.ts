@@ -192,9 +192,8 @@ describe("latest", () => {
         "is refused, with each cluster's newest, after %s",
         async (history) => {
             const store = await fill(history);
-            await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(
-                new RegExp(`${idOf(2)} of the cluster .* and ${idOf(1)} of the cluster prod`),
-            );
+            for (const text of [`${idOf(1)} of the cluster prod`, `${idOf(2)} of the cluster`])
+                await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(text);
             expect((await findSnapshot(store, LOCATION, idOf(1))).manifest.clusterId).toBe("prod");
         },
     );
@@ -206,7 +205,7 @@ describe("latest", () => {
         },
     );
 
-    test.each(["pcp", "PcP", "psp", "PSP", "pnpnp", "PNPNP", "ppnn", "oos"])(
+    test.each(["pcp", "PcP", "psp", "PSP", "pnpnp", "PNPNP", "oos"])(
         "is refused after %s",
         async (history) => {
             await expect(findSnapshot(await fill(history), LOCATION, "latest")).rejects.toThrow(
@@ -214,6 +213,12 @@ describe("latest", () => {
             );
         },
     );
+
+    test("names the lost cluster's last snapshot after a second loss, and not the first stand-in", async () => {
+        const store = await fill("pnp");
+        store.addSnapshot(await buildArchive(), 4, { ...PROD, clusterId: "newer" });
+        await expect(findSnapshot(store, LOCATION, "latest")).rejects.toThrow(`from before is ${idOf(3)}`);
+    });
 
     test("is the later of two overlapping saves, although the earlier one ended last", async () => {
         const store = new MemoryStore();
@@ -245,7 +250,7 @@ describe("latest", () => {
     test("is never that of a cluster in a lost one's place, until that is restored or deleted", async () => {
         const [restored, deleted] = [await fill("PNN"), await fill("PNN")];
         await expect(findToCheck(restored, "prod")).rejects.toThrow(
-            /2 series of snapshots.*restore the lost one's.*"vault\/<snapshot>."/s,
+            /initialised again.*restore its snapshot by name.*"vault\/<snapshot>."/s,
         );
         restored.addSnapshot(await buildArchive(), 4, ORIGINS.P);
         expect(await findToCheck(restored, "prod")).toBe(idOf(4));
