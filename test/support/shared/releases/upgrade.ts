@@ -62,7 +62,12 @@ export async function assertRefreshFindsNothing(stack: EngineStack): Promise<voi
     const { changes, stdout } = await stack.refresh({ diff: true, exclude });
     assert.deepEqual(Object.keys(changes), ["same"], stdout);
     // The engine's count leaves out an output that differs from no input.
-    assert.deepEqual(await readOwnResources(stack), before);
+    const after = await readOwnResources(stack);
+    // A rule's record of 0.2.0 may lack the account's id. It makes no call, but learns the id if another resource has.
+    for (const [at, { type, outputs = {} }] of after.entries())
+        if (type.endsWith("RuleRecord") && before[at]?.outputs?.accountId === undefined)
+            delete outputs.accountId;
+    assert.deepEqual(after, before);
 }
 
 /** Reads the resources that this package's provider or plugin serves. */
