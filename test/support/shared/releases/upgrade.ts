@@ -16,7 +16,7 @@ const resourceSchema = z.object({
     type: z.string(),
     id: z.string().optional(),
     inputs: z.unknown().optional(),
-    outputs: z.unknown().optional(),
+    outputs: z.record(z.string(), z.unknown()).optional(),
 });
 const stateSchema = z.object({ resources: z.array(resourceSchema) });
 
