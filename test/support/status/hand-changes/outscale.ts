@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import { createOutscaleApi, type OutscaleApi } from "../../../../provider/outscale/api/client";
+import { DAY_MS } from "../../../../provider/shared/duration";
 import { accountProgram, certificatesOf, OFFICE } from "../../outscale/account-program";
 import { openDeployment, OPENING } from "../../shared/deployment";
 import { assertFoundAndUndone, assertNoFault, type HandChange, type Service } from "./rounds";
@@ -44,7 +45,7 @@ function runOctl(api: OutscaleApi, command: string): Promise<unknown> {
 
 /** A key that somebody has ended is replaced, and its successor expires a little later. */
 function countDays(until: string | null | undefined): number | undefined {
-    return until ? Math.round((Date.parse(until) - Date.now()) / 86_400_000) : undefined;
+    return until ? Math.round((Date.parse(until) - Date.now()) / DAY_MS) : undefined;
 }
 
 async function observe(api: OutscaleApi) {
