@@ -152,7 +152,7 @@ describe("the live status of components on AWS", function () {
 
     it("holds the newest snapshot and the last drill against their schedules", async () => {
         const at = new Date();
-        const { id: snapshot } = await putSnapshot(call, BUCKET, FOLDER, at);
+        const { id: snapshot } = await putSnapshot(call, BUCKET, resources, at);
         const passed = { snapshot, at: at.toISOString() };
         await putObject("last-drill.json", JSON.stringify({ version: 1, ...passed, result: "passed" }));
         // Saves are daily, and drills weekly.
@@ -167,7 +167,7 @@ describe("the live status of components on AWS", function () {
         assertFinding(nextWeek, "backup restore", "attention", /restored in a drill 8 days ago/);
         assert.equal(later.get("backup restore")?.at, passed.at);
 
-        const { id: newer } = await putSnapshot(call, BUCKET, FOLDER, new Date(at.getTime() + 1_000));
+        const { id: newer } = await putSnapshot(call, BUCKET, resources, new Date(at.getTime() + 1_000));
         await putObject(
             `${newer}.snap.drill.json`,
             JSON.stringify({ version: 1, snapshot: newer, at, result: "failed" }),
@@ -203,9 +203,9 @@ describe("the live status of components on AWS", function () {
         const put = (Bucket: string, name: string, Body: string) =>
             call("s3", "put_object", { Bucket, Key: `two/${name}`, Body });
         const at = new Date();
-        const { id: snapshot } = await putSnapshot(call, "copied", "two", at);
+        const { id: snapshot } = await putSnapshot(call, "copied", deployed, at);
         assertFinding(await checkIn(0), "two copy", "attention", /has no snapshot/);
-        await putSnapshot(call, "copied-copy", "two", at);
+        await putSnapshot(call, "copied-copy", deployed, at);
         await put(
             "copied-copy",
             "last-drill.json",

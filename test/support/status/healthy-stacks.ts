@@ -114,7 +114,7 @@ export async function deployOnAws(program: Moto, defer: Defer): Promise<Service>
 
     const at = new Date();
     for (const bucket of ["example-vault-backup", "example-vault-backup-copy"]) {
-        const { id } = await putSnapshot(call, bucket, "main", at);
+        const { id } = await putSnapshot(call, bucket, resources, at);
         const Body = JSON.stringify({ version: 1, snapshot: id, at, result: "passed" });
         await call("s3", "put_object", { Bucket: bucket, Key: `main/${id}.snap.drill.json`, Body });
     }

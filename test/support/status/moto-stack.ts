@@ -4,6 +4,7 @@ import { z } from "zod";
 import { toExportedState, type ExportedResource } from "../../../provider/engine/state/exported-state";
 import type { Moto } from "../../../tools/services/aws/moto";
 import { REGION } from "../../../tools/services/aws/moto-calls";
+import { readJobSetting } from "../../../workloads/vault/snapshot-jobs/job-settings";
 import { callAws } from "../../oracles/aws/boto";
 import { simulate } from "../shared/ordinary/simulate";
 import { buildManifest } from "../vault/snapshot/manifests";
@@ -186,9 +187,17 @@ export async function deployToMoto(program: () => void, call: CallAws): Promise<
     return parse();
 }
 
-/** Puts an archive of one byte and its manifest into a bucket's folder. */
-export async function putSnapshot(call: CallAws, Bucket: string, folder: string, savedAt: Date) {
-    const manifest = { ...buildManifest(folder, savedAt, 7), nodes: ["1@vault"] };
+/** Puts an archive of one byte and its manifest into a bucket, with the names that the stack's save job gives. */
+export async function putSnapshot(
+    call: CallAws,
+    Bucket: string,
+    stack: readonly ExportedResource[],
+    savedAt: Date,
+) {
+    const [folder, savedBy] = ["CLUSTER", "SAVED_BY"].map((setting) =>
+        z.string().parse(stack.flatMap(({ outputs }) => readJobSetting(outputs.spec, setting) ?? [])[0]),
+    );
+    const manifest = { ...buildManifest(folder, savedAt, 7), savedBy, nodes: ["1@vault"] };
     const Key = `${folder}/${manifest.id}.snap`;
     await call("s3", "put_object", { Bucket, Key, Body: "x" });
     await call("s3", "put_object", { Bucket, Key: `${Key}.json`, Body: JSON.stringify(manifest) });
