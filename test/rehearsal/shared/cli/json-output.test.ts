@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { manifestDigest, readManifest } from "../../../../provider/cloudhsm/manifest/manifest";
+import { printPlan } from "../../../support/fleet/previews";
 import { runPortcullis, type RunOptions } from "../../../support/shared/portcullis";
 
 describe("--json", () => {
@@ -58,7 +59,7 @@ describe("--json", () => {
     });
 
     it("makes a preview's comment the body of a request, and reads how the preview ended", async () => {
-        const input = "Previewing update (prod):\nResources:\n    + 2 to create\n";
+        const input = printPlan([]);
         const { body } = (await printed("comment --stack prod", { input })) as { readonly body: string };
         assert.match(body, /\n### Preview of `prod`: passed\n/);
     });

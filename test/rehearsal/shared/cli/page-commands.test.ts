@@ -227,8 +227,9 @@ describe("the pages' commands", function () {
                     PORTCULLIS_SNAPSHOT_SECRET_ID_FILE: join(directory, "secret-id"),
                 };
                 const saveOther = localize(save).replace("--cluster main", "--cluster other");
+                const printed = await run(`exec 2>&1\n${saveOther}`, saved, directory);
                 assertShown(
-                    await run(`exec 2>&1\n${saveOther}`, saved, directory),
+                    printed.replace('"saved":"other/', '"saved":"main/'),
                     "snapshots",
                     "Save a snapshot",
                 );
