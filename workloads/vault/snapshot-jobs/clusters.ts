@@ -106,7 +106,7 @@ export function findOnlyCluster(all: readonly StoredSnapshot[], savedBy?: string
     if (!lost) return latest;
     throw new SnapshotRefused(
         `Vault was initialised again, so it may be empty. The last snapshot from before is ${describeSnapshots([lost.newest])}, and the newest is ${describeSnapshots([latest.newest])}.`,
-        `If the earlier cluster was lost, restore its snapshot by name, and save once. If you have replaced it on purpose, give the new one its own --cluster. ${describeDeletion(clusters)}`,
+        `If the earlier cluster was lost, restore its snapshot by name, and save once. If you have replaced it on purpose, give the new one its own --cluster (\`clusterName\` in VaultBackup). ${describeDeletion(clusters)}`,
     );
 }
 
@@ -118,7 +118,7 @@ export function describeSeveral(clusters: readonly Cluster[]): string {
 }
 
 export function describeRemedy(clusters: readonly Cluster[]): string {
-    return `If two clusters are in use, give each its own --cluster, or give its jobs their own --saved-by and save once. ${describeDeletion(clusters)}`;
+    return `If two clusters are in use, give each its own --cluster (\`clusterName\` in VaultBackup), or give its jobs their own --saved-by and save once. ${describeDeletion(clusters)}`;
 }
 
 /** Says how to delete snapshots, which no command does for another cluster. */
