@@ -28,11 +28,12 @@ export function checkEachWrite(
                 if (overtaking.has(grant.resource) && findDeployed(grant, (await update.last).children))
                     throw overtakingError(grant);
                 // It does not wait for the rights, which may depend on the grant.
-                if (!writes.isCreated(grant)) await table.decideRefreshed(true);
+                await (writes.isCreated(grant) ? update.assertNoneGone() : table.decideRefreshed(true));
             });
         void table.printEarly();
         await update.release(grant);
     };
+    writes.beforeOtherWrite = () => update.assertNoneGone();
 }
 
 /** A failed hook ends the run before a guard could report anything, so its own error has the message. */

@@ -5,7 +5,7 @@ import type { Attempt, Write } from "../../../provider/shared/access/attempt";
 import type { Context } from "../children/context";
 import { parseDigests, PROPERTIES, type GrantDigest } from "./digests";
 import { findDrift, type Drift } from "./drift";
-import { decidesAccess, findDeployed } from "./grants";
+import { decidesAccess, findDeployed, type Grant } from "./grants";
 import { findRecord, type DeployedChild } from "../state/find-deployment";
 import { readLastOutputs } from "../state/read-state";
 
@@ -69,6 +69,25 @@ export function listPending({ children, attempt, digests }: Omit<LastUpdate, "pe
         (record === undefined && findDeployed(child, digests ?? []) !== undefined);
     const deletions = grants.filter((child) => mayBeDeleted(child) && !findDeployed(child, writes));
     return [...writes, ...deletions.map((child) => toWrite(child, []))];
+}
+
+/**
+ * Adds the declared children that the state has, and that the last finished update had dropped. The attempt's deletions
+ * are only grants, so they lack an auth method or an identity provider.
+ */
+export function addDropped(
+    last: LastUpdate,
+    declared: readonly Pick<Grant, "type" | "suffix">[],
+): LastUpdate {
+    const { attempt, children, digests, pending } = last;
+    if (attempt?.writes === undefined || digests === undefined) return last;
+    const dropped = declared
+        .filter(
+            (each) =>
+                !findDeployed(each, digests) && findDeployed(each, children) && !findDeployed(each, pending),
+        )
+        .map(({ type, suffix }) => ({ type, suffix, properties: [], created: [] }));
+    return { ...last, pending: [...pending, ...dropped] };
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Asks the service what has become of the writes of an update that did not finish (docs/adr/0003). */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { fetchProvider, toProvider } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
@@ -51,6 +52,40 @@ export async function findStaleGrants(
         return { urn, properties, provider: await findProviderWithSecrets(grant) };
     });
     return (await Promise.all(found)).flat();
+}
+
+/** Finds the grants that an unfinished update has deleted, and that the state still has. */
+export async function findGoneGrants(
+    { pending, children }: Pick<LastUpdate, "pending" | "children">,
+    grants: readonly Grant[],
+    findKind: FindKind,
+): Promise<ReadonlyMap<Grant, string>> {
+    const found = grants.map(async (grant) => {
+        const deployed = findDeployed(grant, pending) && findDeployed(grant, children);
+        const objects = deployed && (await (await findKind(grant.type))?.find(deployed.outputs, ""));
+        return deployed && objects?.length === 0 ? [[grant, deployed.urn] as const] : [];
+    });
+    return new Map((await Promise.all(found)).flat());
+}
+
+/**
+ * Lists the gone grants that this run has not written again, once the engine has taken one of them for unchanged.
+ * @param gone with their URNs in the state
+ */
+export async function listUnrepaired(
+    gone: ReadonlyMap<Grant, string>,
+    writes: Pick<GrantWrites, "has">,
+    findProvider = findProviderWithSecrets,
+): Promise<StaleGrant[]> {
+    const grants = [...gone].map(async ([grant, stored]) => {
+        const urn = await Promise.race([resolveUrn(grant.resource.urn), nextTurn(undefined)]);
+        return { grant, stored, urn };
+    });
+    const left = (await Promise.all(grants)).filter(({ grant }) => !writes.has(grant));
+    const passed = left.find(({ urn }) => urn !== undefined);
+    if (passed === undefined) return [];
+    const provider = await findProvider(passed.grant);
+    return left.map(({ stored, urn = stored }) => ({ urn, properties: [], provider }));
 }
 
 async function findProviderWithSecrets({ resource }: Grant): Promise<string | undefined> {

@@ -45,6 +45,10 @@ export const lookUpInVault: Service = ({ parent, provider }) => {
         (await readListed(`identity/group/name/${String(name)}`))?.data;
 
     return {
+        "vault:index/authBackend:AuthBackend": describe(["path"], async ({ path, type }) => {
+            const mount = await reader.findMount("sys/auth", String(path), String(type));
+            return mount?.accessor === undefined ? undefined : { path: `sys/auth/${String(path)}`, data: {} };
+        }),
         "vault:appRole/authBackendRole:AuthBackendRole": authRole,
         "vault:jwt/authBackendRole:AuthBackendRole": authRole,
         "vault:pkiSecret/secretBackendRole:SecretBackendRole": engineRole,

@@ -177,7 +177,10 @@ export const FEDERATION: GateCase<
                             },
                         },
                         ops: { subjects: ["ada"], inlinePolicies },
-                        [change === "another role" ? "review" : "audit"]: { subjects: ["bob"] },
+                        [change === "another role" ? "review" : "audit"]: {
+                            subjects: ["bob"],
+                            managedPolicies: { read: managed("ReadOnlyAccess") },
+                        },
                     },
                     protect: ["deploy", "ops"],
                 });

@@ -45,9 +45,10 @@ async function listVaultAccess(api: VaultApi): Promise<string[]> {
     const paths = [...mounts.map((mount) => `auth/${mount}config`), ...(await Promise.all(folders)).flat()];
     const objects = paths.map(async (path) => {
         const { modified: _modified, version: _version, ...data } = (await api.call("GET", path)).data;
-        return `${path}: ${JSON.stringify(data)}`;
+        // An auth method without a configuration or a role admits nobody.
+        return Object.keys(data).length === 0 ? [] : `${path}: ${JSON.stringify(data)}`;
     });
-    return (await Promise.all(objects)).sort();
+    return (await Promise.all(objects)).flat().sort();
 }
 
 export async function openProxiedVault({ calls, hook, onEnd }: Surroundings) {
