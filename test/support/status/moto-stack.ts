@@ -194,9 +194,9 @@ export async function putSnapshot(
     stack: readonly ExportedResource[],
     savedAt: Date,
 ) {
-    const [folder, savedBy] = ["CLUSTER", "SAVED_BY"].map((setting) =>
-        z.string().parse(stack.flatMap(({ outputs }) => readJobSetting(outputs.spec, setting) ?? [])[0]),
-    );
+    const read = (setting: string) =>
+        z.string().parse(stack.flatMap(({ outputs }) => readJobSetting(outputs.spec, setting) ?? [])[0]);
+    const [folder, savedBy] = [read("CLUSTER"), read("SAVED_BY")];
     const manifest = { ...buildManifest(folder, savedAt, 7), savedBy, nodes: ["1@vault"] };
     const Key = `${folder}/${manifest.id}.snap`;
     await call("s3", "put_object", { Bucket, Key, Body: "x" });
