@@ -18,7 +18,13 @@ import { addDropped, readLastUpdate, type LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
 import { describeWrite, isRelabelled, listChanges, mergeWrites } from "./planned-writes";
 import { connectServices, type FindKind, type Services } from "./services";
-import { findGoneGrants, findLeftovers, findStaleGrants, listUnrepaired } from "./unfinished";
+import {
+    findGoneGrants,
+    findLeftovers,
+    findStaleGrants,
+    listUnrepaired,
+    type GoneGrants,
+} from "./unfinished";
 
 interface Plan {
     readonly attempt: Attempt;
@@ -36,7 +42,7 @@ export class GateUpdate {
     #stored: Promise<number> | undefined;
     #repeatable: Promise<void> | undefined;
     #suspects: Promise<LastUpdate> | undefined;
-    #gone: Promise<ReadonlyMap<Grant, string>> | undefined;
+    #gone: Promise<GoneGrants> | undefined;
 
     constructor(
         private readonly context: Omit<Context, "tags">,

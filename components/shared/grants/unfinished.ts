@@ -7,13 +7,14 @@ import type { Write } from "../../../provider/shared/access/attempt";
 import type { Leftover, StaleGrant } from "../../../provider/shared/text/disagreement";
 import { mapValues } from "../../../provider/shared/group-by";
 import { maskArguments } from "../../../provider/shared/text/mask-arguments";
-import { resolveUrn } from "../arguments/plain-values";
+import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { Context } from "../children/context";
 import { differsFrom, digestInputs } from "./digests";
 import { digestValue } from "./grant-values";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 import type { GrantWrites } from "./writes";
+import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
 import type { LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
@@ -54,38 +55,39 @@ export async function findStaleGrants(
     return (await Promise.all(found)).flat();
 }
 
+export type GoneGrants = ReadonlyMap<Grant, DeployedChild>;
+
 /** Finds the grants that an unfinished update has deleted, and that the state still has. */
 export async function findGoneGrants(
     { pending, children }: Pick<LastUpdate, "pending" | "children">,
     grants: readonly Grant[],
     findKind: FindKind,
-): Promise<ReadonlyMap<Grant, string>> {
+): Promise<GoneGrants> {
     const found = grants.map(async (grant) => {
         const deployed = findDeployed(grant, pending) && findDeployed(grant, children);
         const objects = deployed && (await (await findKind(grant.type))?.find(deployed.outputs, ""));
-        return deployed && objects?.length === 0 ? [[grant, deployed.urn] as const] : [];
+        return deployed && objects?.length === 0 ? [[grant, deployed] as const] : [];
     });
     return new Map((await Promise.all(found)).flat());
 }
 
-/**
- * Lists the gone grants that this run has not written again, once the engine has taken one of them for unchanged.
- * @param gone with their URNs in the state
- */
+/** Lists the gone grants that this run has not put back, once the engine has taken one of them for unchanged. */
 export async function listUnrepaired(
-    gone: ReadonlyMap<Grant, string>,
+    gone: GoneGrants,
     writes: Pick<GrantWrites, "has">,
     findProvider = findProviderWithSecrets,
 ): Promise<StaleGrant[]> {
     const grants = [...gone].map(async ([grant, stored]) => {
-        const urn = await Promise.race([resolveUrn(grant.resource.urn), nextTurn(undefined)]);
-        return { grant, stored, urn };
+        const step = Promise.all([resolveUrn(grant.resource.urn), valueIfKnown(grant.resource.id)]);
+        const [urn, id = stored.outputs.id] = await Promise.race([step.catch(() => []), nextTurn([])]);
+        // An import runs no hook.
+        return writes.has(grant) || id !== stored.outputs.id ? [] : { grant, stored, urn };
     });
-    const left = (await Promise.all(grants)).filter(({ grant }) => !writes.has(grant));
+    const left = (await Promise.all(grants)).flat();
     const passed = left.find(({ urn }) => urn !== undefined);
     if (passed === undefined) return [];
     const provider = await findProvider(passed.grant);
-    return left.map(({ stored, urn = stored }) => ({ urn, properties: [], provider }));
+    return left.map(({ stored, urn = stored.urn }) => ({ urn, properties: [], provider }));
 }
 
 async function findProviderWithSecrets({ resource }: Grant): Promise<string | undefined> {

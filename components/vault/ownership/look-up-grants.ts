@@ -67,7 +67,9 @@ export const lookUpInVault: Service = ({ parent, provider }) => {
             const data = isObject(found) ? found.alias : undefined;
             return isObject(data) ? { path: `identity/group-alias/id/${String(data.id)}`, data } : undefined;
         }),
-        "vault:generic/endpoint:Endpoint": describe([], async ({ path, dataJson }) => {
+        "vault:generic/endpoint:Endpoint": describe([], async ({ path, dataJson, disableRead }) => {
+            // Such a write is a command, which leaves nothing to read.
+            if (disableRead === true) return { path: String(path), data: { path, data_json: dataJson } };
             const [live, written] = [await reader.readOptional(String(path)), tryParseJson(String(dataJson))];
             if (!isObject(live) || !isObject(written)) return undefined;
             // Vault does not return a client's secret, and adds defaults.

@@ -102,7 +102,8 @@ describe("VaultPki against lock-outs", function () {
     it("finds what somebody opened by hand, and puts it back", async () => {
         await api.ok("POST", "pki_private_issuer/roles/server", { allow_any_name: true, max_ttl: "26280h" });
         await api.ok("POST", "auth/approle/role/cert-manager", { token_bound_cidrs: "0.0.0.0/0" });
-        assert.deepEqual(changesOf(await stack.preview({ refresh: true })), { update: 2 });
+        // The two roles, and the record of the update that writes them.
+        assert.deepEqual(changesOf(await stack.preview({ refresh: true })), { update: 3 });
         await stack.up({ refresh: true });
         const role = await api.ok("GET", "pki_private_issuer/roles/server");
         assert.deepEqual(
@@ -137,18 +138,18 @@ describe("VaultPki against lock-outs", function () {
         assert.match(printed, /might lock everybody out.*certManager\.boundCidrs/);
     });
 
-    it("goes by what a failed deployment has written to the server", async () => {
+    it("shows what a failed deployment has written, but only relies on it after a retry", async () => {
         proxy.intercept(({ method, url }) =>
             method !== "GET" && url === "/v1/auth/approle/role/drill" ? "refuse" : undefined,
         );
         await failureOf(stack.up(boundTo([SECOND, THIRD], { drill: { tokenTtl: "5m" } })));
         proxy.intercept(undefined);
         assert.deepEqual(await signIn(), [false, true, true]);
-        assert.match(
-            await refusalOf(stack.preview({ ...boundTo([FIRST]), refresh: true })),
-            /lock out everybody/,
-        );
-        const printed = printedBy(await stack.up({ ...boundTo([THIRD]), refresh: true }));
+        const back = printedBy(await stack.preview({ ...boundTo([FIRST]), refresh: true }));
+        assert.match(back, /- cert-manager, snapshot: from 127\.0\.3\.0\/24/);
+        assert.match(await refusalOf(stack.preview(boundTo([THIRD]))), /does not count until it is deployed/);
+        await stack.up({ ...boundTo([SECOND, THIRD]), refresh: true });
+        const printed = printedBy(await stack.up(boundTo([THIRD])));
         assert.match(printed, /- cert-manager, snapshot: from 127\.0\.2\.0\/24/);
         await assertAdmitted([false, false, true]);
     });

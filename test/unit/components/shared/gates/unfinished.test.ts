@@ -283,7 +283,8 @@ describe("the service", () => {
 });
 
 describe("before a create", () => {
-    const toGrant = (urn: Promise<string>) => ({ ...GRANT, resource: { urn: pulumi.output(urn) } }) as never;
+    const toGrant = (urn: Promise<string>) =>
+        ({ ...GRANT, resource: { urn: pulumi.output(urn), id: pulumi.output("ci") } }) as never;
     const [passed, waiting] = [
         toGrant(Promise.resolve(URN)),
         toGrant(Promise.withResolvers<string>().promise),
@@ -292,7 +293,9 @@ describe("before a create", () => {
     test("a grant is gone if the unfinished update has touched it, and the service lacks it", async () => {
         const find = async (pending: Write[], kind: GrantKind | undefined) => {
             const last = { pending, children: [toChild("old")] };
-            return [...(await findGoneGrants(last, [passed], () => Promise.resolve(kind))).values()];
+            return [...(await findGoneGrants(last, [passed], () => Promise.resolve(kind))).values()].map(
+                ({ urn }) => urn,
+            );
         };
         expect(await find([toWrite()], toKind())).toEqual([URN]);
         expect(await find([toWrite()], toKind({ name: "ci" }))).toEqual([]);
@@ -300,13 +303,15 @@ describe("before a create", () => {
     });
 
     test("the run stops once the engine has passed over a gone grant, and names the others too", async () => {
-        const list = async (grants: never[], isWritten = false) => {
-            const gone = new Map(grants.map((grant) => [grant, "stored"]));
+        const list = async (grants: never[], isWritten = false, id = "ci") => {
+            const stored = { ...toChild("old"), urn: "stored", outputs: { id } };
+            const gone = new Map(grants.map((grant) => [grant, stored]));
             const stale = await listUnrepaired(gone, { has: () => isWritten }, () => Promise.resolve("aws"));
             return stale.map(({ urn }) => urn);
         };
         expect(await list([passed, waiting])).toEqual([URN, "stored"]);
         expect([await list([waiting]), await list([passed], true)]).toEqual([[], []]);
+        expect(await list([passed], false, "before the import")).toEqual([]);
     });
 });
 
