@@ -15,14 +15,14 @@ export interface TrustBundleArgs extends LockoutArgs {
      * The name of the Bundle, and of its ConfigMap in each namespace. Choose one that no other ConfigMap has:
      * trust-manager would take that over, so the preview refuses it. Default: the component's name.
      */
-    configMapName?: string; // @neutral
+    configMapName?: string; // @omissible @lockout swap @noGain
     /** The ConfigMap's key for the PEM file. Default: "ca.crt". */
-    key?: string; // @neutral
+    key?: string; // @omissible @lockout swap @noGain
     /**
      * The ConfigMap's key for a PKCS#12 trust store for Java, such as "truststore.p12". The store has the same
      * certificates, and no password. Default: no store.
      */
-    pkcs12Key?: string; // @neutral
+    pkcs12Key?: string; // @omissible @lockout swap @noGain
     /**
      * Whether to add the public CAs that come with trust-manager's Helm chart. Set it if the file replaces the trust
      * store of an application that also calls public servers. Default: false.
