@@ -2,8 +2,8 @@
 
 export interface LockoutArgs {
     /**
-     * Confirms a change that is refused as a lock-out. The refusal prints the value, which is valid only for what it
-     * lists. Default: none.
+     * Confirms a change that is refused because it locks somebody out or lets strangers in. The refusal prints the
+     * value, which is valid only for what it lists. Default: none.
      */
     allowLockout?: string; // @neutral
 }
