@@ -79,7 +79,8 @@ export async function listUnrepaired(
 ): Promise<StaleGrant[]> {
     const grants = [...gone].map(async ([grant, stored]) => {
         const step = Promise.all([resolveUrn(grant.resource.urn), valueIfKnown(grant.resource.id)]);
-        const [urn, id = stored.outputs.id] = await Promise.race([step.catch(() => []), nextTurn([])]);
+        const result = await Promise.race([step.catch(() => undefined), nextTurn(undefined)]);
+        const [urn, id = stored.outputs.id] = result ?? [];
         // An import runs no hook.
         return writes.has(grant) || id !== stored.outputs.id ? [] : { grant, stored, urn };
     });
