@@ -60,9 +60,6 @@ export abstract class GateComponent extends Component {
             // The cast is safe: a key is a custom resource.
             if (child.type === "aws:kms/key:Key" && gate.outputs === undefined && canRunProviders())
                 gate.keys.push({ ...child, resource: child.resource as pulumi.CustomResource });
-            // A secret id is no grant, but is made from one.
-            if (child.type.endsWith(":AuthBackendRoleSecretId"))
-                return { props: child.props, opts: gate.writes.addHooks(child.name, child.opts) };
             if (!decidesAccess(child.type) || !child.name.startsWith(`${name}-`)) return undefined;
             const suffix = child.name.slice(name.length + 1);
             const isOwn = gate.outputs === undefined || gate.isDeclaringLate === true;

@@ -28,12 +28,11 @@ export function checkEachWrite(
                 if (overtaking.has(grant.resource) && findDeployed(grant, (await update.last).children))
                     throw overtakingError(grant);
                 // It does not wait for the rights, which may depend on the grant.
-                await (writes.isCreated(grant) ? update.assertNoneGone() : table.decideRefreshed(true));
+                if (!writes.isCreated(grant)) await table.decideRefreshed(true);
             });
         void table.printEarly();
         await update.release(grant);
     };
-    writes.beforeOtherWrite = () => update.assertNoneGone();
 }
 
 /** A failed hook ends the run before a guard could report anything, so its own error has the message. */

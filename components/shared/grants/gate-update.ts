@@ -18,13 +18,7 @@ import { addDropped, readLastUpdate, type LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
 import { describeWrite, isRelabelled, listChanges, mergeWrites } from "./planned-writes";
 import { connectServices, type FindKind, type Services } from "./services";
-import {
-    findGoneGrants,
-    findLeftovers,
-    findStaleGrants,
-    listUnrepaired,
-    type GoneGrants,
-} from "./unfinished";
+import { findLeftovers, findStaleGrants } from "./unfinished";
 
 interface Plan {
     readonly attempt: Attempt;
@@ -41,8 +35,6 @@ export class GateUpdate {
     #isWriting = false;
     #stored: Promise<number> | undefined;
     #repeatable: Promise<void> | undefined;
-    #suspects: Promise<LastUpdate> | undefined;
-    #gone: Promise<GoneGrants> | undefined;
 
     constructor(
         private readonly context: Omit<Context, "tags">,
@@ -69,16 +61,6 @@ export class GateUpdate {
             await (this.#repeatable ??= this.context.guard(() => this.#assertRepeatable(last)));
     }
 
-    /** Call it before a create, which would fail on a grant that is gone, without a word of why. A preview goes on. */
-    public async assertNoneGone(): Promise<void> {
-        const last = await (this.#suspects ??= this.#readSuspects());
-        if (last.pending.length === 0 || pulumi.runtime.isDryRun() || mayGoWithoutState()) return;
-        // `findDisagreement` reports a service that does not answer.
-        this.#gone ??= findGoneGrants(last, this.grants.listOwn(), this.#connect()).catch(() => new Map());
-        const stale = await listUnrepaired(await this.#gone, this.writes);
-        if (stale.length > 0) throw disagreementError(this.context.name, getFullStackName(), stale, []);
-    }
-
     /** Only the first call stores anything. Returns the attempt's number, which a preview may not know. */
     public async store(): Promise<number | undefined> {
         const number = await (this.#stored ??= this.#store());
@@ -88,7 +70,8 @@ export class GateUpdate {
     /** Returns why the update must not finish, if the service disagrees with the state. Call it after all steps. */
     public async findDisagreement(examined: readonly Examined[]): Promise<string | undefined> {
         const { kind, name, parent } = this.context;
-        const last = await this.#readSuspects();
+        if (!hasRealEngine()) return undefined;
+        const last = addDropped(await this.last, this.grants.listOwn());
         if (last.pending.length === 0 || mayGoWithoutState()) return undefined;
         const findKind = this.#connect();
         try {
@@ -138,10 +121,6 @@ export class GateUpdate {
         const leftovers = await findLeftovers(this.context, unique, [], findKind).catch(() => []);
         if (leftovers.length > 0)
             throw disagreementError(this.context.name, getFullStackName(), [], leftovers);
-    }
-
-    async #readSuspects(): Promise<LastUpdate> {
-        return hasRealEngine() ? addDropped(await this.last, this.grants.listOwn()) : this.last;
     }
 
     #connect(): FindKind {

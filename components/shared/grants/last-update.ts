@@ -46,12 +46,6 @@ export async function readLastUpdate(
 
 export function listPending({ children, attempt, digests }: Omit<LastUpdate, "pending">): readonly Write[] {
     const record = findRecord(children);
-    const toWrite = ({ type, suffix }: DeployedChild, properties: string[]) => ({
-        type,
-        suffix,
-        properties,
-        created: [],
-    });
     const grants = children.filter(({ type }) => decidesAccess(type));
     // Releases up to 0.7.0 did not list their writes.
     const listWrites = () =>
@@ -81,13 +75,15 @@ export function addDropped(
 ): LastUpdate {
     const { attempt, children, digests, pending } = last;
     if (attempt?.writes === undefined || digests === undefined) return last;
-    const dropped = declared
-        .filter(
-            (each) =>
-                !findDeployed(each, digests) && findDeployed(each, children) && !findDeployed(each, pending),
-        )
-        .map(({ type, suffix }) => ({ type, suffix, properties: [], created: [] }));
-    return { ...last, pending: [...pending, ...dropped] };
+    const dropped = declared.filter(
+        (each) =>
+            findDeployed(each, children) && !findDeployed(each, digests) && !findDeployed(each, pending),
+    );
+    return { ...last, pending: [...pending, ...dropped.map((child) => toWrite(child, []))] };
+}
+
+function toWrite({ type, suffix }: Pick<Grant, "type" | "suffix">, properties: string[]): Write {
+    return { type, suffix, properties, created: [] };
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Asks the service what has become of the writes of an update that did not finish (docs/adr/0003). */
-import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { fetchProvider, toProvider } from "../../../provider/engine/classes/internals";
 import { hasUnknown } from "../../../provider/engine/inputs";
@@ -7,14 +6,13 @@ import type { Write } from "../../../provider/shared/access/attempt";
 import type { Leftover, StaleGrant } from "../../../provider/shared/text/disagreement";
 import { mapValues } from "../../../provider/shared/group-by";
 import { maskArguments } from "../../../provider/shared/text/mask-arguments";
-import { resolveUrn, valueIfKnown } from "../arguments/plain-values";
+import { resolveUrn } from "../arguments/plain-values";
 import { resolvePlanned } from "../arguments/planned-values";
 import type { Context } from "../children/context";
 import { differsFrom, digestInputs } from "./digests";
 import { digestValue } from "./grant-values";
 import { findDeployed, resolveInputs, type Grant } from "./grants";
 import type { GrantWrites } from "./writes";
-import type { DeployedChild } from "../state/find-deployment";
 import { readRegisteredOutputs } from "../state/read-state";
 import type { LastUpdate } from "./last-update";
 import type { Examined } from "./left-out";
@@ -53,42 +51,6 @@ export async function findStaleGrants(
         return { urn, properties, provider: await findProviderWithSecrets(grant) };
     });
     return (await Promise.all(found)).flat();
-}
-
-export type GoneGrants = ReadonlyMap<Grant, DeployedChild>;
-
-/** Finds the grants that an unfinished update has deleted, and that the state still has. */
-export async function findGoneGrants(
-    { pending, children }: Pick<LastUpdate, "pending" | "children">,
-    grants: readonly Grant[],
-    findKind: FindKind,
-): Promise<GoneGrants> {
-    const found = grants.map(async (grant) => {
-        const deployed = findDeployed(grant, pending) && findDeployed(grant, children);
-        const objects = deployed && (await (await findKind(grant.type))?.find(deployed.outputs, ""));
-        return deployed && objects?.length === 0 ? [[grant, deployed] as const] : [];
-    });
-    return new Map((await Promise.all(found)).flat());
-}
-
-/** Lists the gone grants that this run has not put back, once the engine has taken one of them for unchanged. */
-export async function listUnrepaired(
-    gone: GoneGrants,
-    writes: Pick<GrantWrites, "has">,
-    findProvider = findProviderWithSecrets,
-): Promise<StaleGrant[]> {
-    const grants = [...gone].map(async ([grant, stored]) => {
-        const step = Promise.all([resolveUrn(grant.resource.urn), valueIfKnown(grant.resource.id)]);
-        const result = await Promise.race([step.catch(() => undefined), nextTurn(undefined)]);
-        const [urn, id = stored.outputs.id] = result ?? [];
-        // An import runs no hook.
-        return writes.has(grant) || id !== stored.outputs.id ? [] : { grant, stored, urn };
-    });
-    const left = (await Promise.all(grants)).flat();
-    const passed = left.find(({ urn }) => urn !== undefined);
-    if (passed === undefined) return [];
-    const provider = await findProvider(passed.grant);
-    return left.map(({ stored, urn = stored.urn }) => ({ urn, properties: [], provider }));
 }
 
 async function findProviderWithSecrets({ resource }: Grant): Promise<string | undefined> {

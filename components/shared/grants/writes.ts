@@ -32,19 +32,13 @@ export class GrantWrites {
     #hook: pulumi.ResourceHook | undefined;
     /** Runs before the engine writes a grant, or plans to, and stops it by rejecting. */
     public beforeWrite: ((grant: Grant) => Promise<void>) | undefined;
-    /** The same for a child that has the hooks, and is no grant. */
-    public beforeOtherWrite: (() => Promise<void>) | undefined;
 
     /** Returns the grant's options with the hooks. */
     public watch(grant: Grant, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
-        this.#grants.set(`${grant.type} ${grant.name}`, grant);
-        return this.addHooks(grant.name, opts);
-    }
-
-    public addHooks(child: string, opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
         if (!hasRealEngine()) return opts;
+        this.#grants.set(`${grant.type} ${grant.name}`, grant);
         this.#hook ??= new pulumi.ResourceHook(
-            nameHook(child),
+            nameHook(grant.name),
             // In an inline program, the SDK calls a hook outside the program's context.
             AsyncResource.bind((args: pulumi.ResourceHookArgs) => this.#note(args)),
             { onDryRun: true },
@@ -105,7 +99,7 @@ export class GrantWrites {
 
     async #note({ type, name, oldOutputs = {} }: pulumi.ResourceHookArgs): Promise<void> {
         const grant = this.#grants.get(`${type} ${name}`);
-        if (grant === undefined) return this.beforeOtherWrite?.();
+        if (grant === undefined) return;
         const values = await Promise.all(
             Object.entries<unknown>(oldOutputs).map(async ([key, value]) => ({
                 key,

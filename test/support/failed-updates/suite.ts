@@ -47,6 +47,7 @@ export function listMissing(checks: Readonly<Record<string, boolean>>): string[]
 }
 
 const MAX_REMEDIES = 4;
+const MISSING = /NoSuchEntity|Code: 404/;
 
 /** As on Pulumi Cloud, a run sees nothing of what it has stored. A run that is killed needs its checkpoints. */
 export const WITHOUT_CHECKPOINTS = { PULUMI_SKIP_CHECKPOINTS: "true" };
@@ -90,7 +91,11 @@ class Operator {
         await this.calls.settle();
         assert.deepEqual(this.calls.lockouts.splice(0), [], error);
         if (remedies === MAX_REMEDIES) return error;
-        const command = findPrintedCommand(error);
+        // As the manual says, a preview explains why the service lacks an object. These updates have none.
+        const isMissing = !this.calls.hasStruck && MISSING.test(error);
+        const command = findPrintedCommand(
+            isMissing ? await this.gate.stack.preview({ program }).then(() => "", String) : error,
+        );
         if (command !== undefined) {
             await runPrintedCommand(this.gate, command, program);
             return this.tryUp(change, options, remedies + 1);

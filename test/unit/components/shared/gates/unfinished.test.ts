@@ -1,6 +1,5 @@
 /** What an update stores of its writes, and what the next makes of the service's answer. test/e2e/shared/unfinished-update has the real engine. */
 import { describe, expect, jest, test } from "@jest/globals";
-import * as pulumi from "@pulumi/pulumi";
 import { completeAttempt } from "../../../../../components/shared/grants/attempt";
 import { addDropped, describeBefore, listPending } from "../../../../../components/shared/grants/last-update";
 import { lacksChange } from "../../../../../components/shared/grants/left-out";
@@ -11,12 +10,7 @@ import {
     mergeWrites,
 } from "../../../../../components/shared/grants/planned-writes";
 import type { GrantKind } from "../../../../../components/shared/grants/services";
-import {
-    compareWithService,
-    findGoneGrants,
-    findLeftovers,
-    listUnrepaired,
-} from "../../../../../components/shared/grants/unfinished";
+import { compareWithService, findLeftovers } from "../../../../../components/shared/grants/unfinished";
 import { digestValue } from "../../../../../components/shared/grants/grant-values";
 import { UNKNOWN } from "../../../../../provider/engine/resource";
 import type { Attempt, Write } from "../../../../../provider/shared/access/attempt";
@@ -279,39 +273,6 @@ describe("the service", () => {
 
     test("keeps a secret name out of the command", async () => {
         expect(await find("new", [], { secrets: ["ci"] })).toMatchObject([{ remove: "delete [secret]" }]);
-    });
-});
-
-describe("before a create", () => {
-    const toGrant = (urn: Promise<string>) =>
-        ({ ...GRANT, resource: { urn: pulumi.output(urn), id: pulumi.output("ci") } }) as never;
-    const [passed, waiting] = [
-        toGrant(Promise.resolve(URN)),
-        toGrant(Promise.withResolvers<string>().promise),
-    ];
-
-    test("a grant is gone if the unfinished update has touched it, and the service lacks it", async () => {
-        const find = async (pending: Write[], kind: GrantKind | undefined) => {
-            const last = { pending, children: [toChild("old")] };
-            return [...(await findGoneGrants(last, [passed], () => Promise.resolve(kind))).values()].map(
-                ({ urn }) => urn,
-            );
-        };
-        expect(await find([toWrite()], toKind())).toEqual([URN]);
-        expect(await find([toWrite()], toKind({ name: "ci" }))).toEqual([]);
-        expect([await find([], toKind()), await find([toWrite()], undefined)]).toEqual([[], []]);
-    });
-
-    test("the run stops once the engine has passed over a gone grant, and names the others too", async () => {
-        const list = async (grants: never[], isWritten = false, id = "ci") => {
-            const stored = { ...toChild("old"), urn: "stored", outputs: { id } };
-            const gone = new Map(grants.map((grant) => [grant, stored]));
-            const stale = await listUnrepaired(gone, { has: () => isWritten }, () => Promise.resolve("aws"));
-            return stale.map(({ urn }) => urn);
-        };
-        expect(await list([passed, waiting])).toEqual([URN, "stored"]);
-        expect([await list([waiting]), await list([passed], true)]).toEqual([[], []]);
-        expect(await list([passed], false, "before the import")).toEqual([]);
     });
 });
 

@@ -26,21 +26,10 @@ test.each([
     if (isOvertaking) overtaking.add(grant.resource as never);
     const writes: Partial<GrantWrites> = { isCreated: () => isCreated };
     const last = Promise.resolve({ children: [{ type, suffix: "main" }] });
-    const update = { last, release: () => undefined, assertNoneGone: () => undefined };
-    const check = { context: { parent: {} }, writes, update };
+    const check = { context: { parent: {} }, writes, update: { last, release: () => undefined } };
     const table = { decideRefreshed: () => undefined, printEarly: () => undefined };
     const decision = Promise.resolve();
     checkEachWrite(check as never, decision as never, table as never);
     await decision;
     expect(await writes.beforeWrite?.(grant as never).then(() => "written", String)).toContain(outcome);
-});
-
-test("creates neither a grant nor a secret id while a grant is gone", async () => {
-    const writes: Partial<GrantWrites> = { isCreated: () => true };
-    const update = { assertNoneGone: () => Promise.reject(new Error("ci was deleted")) };
-    const decision = Promise.resolve();
-    checkEachWrite({ context: { parent: {} }, writes, update } as never, decision as never, {} as never);
-    await decision;
-    await expect(writes.beforeWrite?.({ resource: {} } as never)).rejects.toThrow("was deleted");
-    await expect(writes.beforeOtherWrite?.()).rejects.toThrow("was deleted");
 });
