@@ -8,13 +8,15 @@ import type { LogEntry } from "../../shared/text/log-entries";
 import { mayGoWithoutState, WITHOUT_STATE } from "../engine-names";
 
 const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
+/** By the engine's address. A connection costs more than a call, and an idle one does not keep the process alive. */
+const clients = new Map<string, Grpc.Client>();
 
 /**
  * Returns the name of the stack whose program runs, without its organization. Undefined in a refresh or a destroy.
  * @throws PortcullisError `InvalidConfiguration` if the engine does not answer
  */
 export async function readRunningStack(address: string | undefined): Promise<string | undefined> {
-    const { EngineService, GetRootResourceRequest } = loadProtocol();
+    const { EngineService, GetRootResourceRequest } = getProtocol();
     const response = await callEngine(
         address,
         EngineService.getRootResource,
@@ -26,9 +28,12 @@ export async function readRunningStack(address: string | undefined): Promise<str
 /** Sets the root resource to the stack of a declared resource. Pulumi's SDKs only do so for their older versions. */
 export async function setRootResource(address: string, resourceUrn: string): Promise<void> {
     const [start = "", stack = "", project = ""] = URN_START.exec(resourceUrn) ?? [];
-    const { EngineService, SetRootResourceRequest } = loadProtocol();
+    const { EngineService, SetRootResourceRequest } = getProtocol();
     const request = new SetRootResourceRequest().setUrn(`${start}pulumi:pulumi:Stack::${project}-${stack}`);
     await callEngine(address, EngineService.setRootResource, request).catch(explainFailure);
+    // This is a program's only call, and an inline program's process outlives the run.
+    clients.get(address)?.close();
+    clients.delete(address);
 }
 
 /**
@@ -36,7 +41,7 @@ export async function setRootResource(address: string, resourceUrn: string): Pro
  * with other events.
  */
 export async function sendLog(address: string | undefined, entry: LogEntry): Promise<void> {
-    const { EngineService, LogRequest, LogSeverity } = loadProtocol();
+    const { EngineService, LogRequest, LogSeverity } = getProtocol();
     const request = new LogRequest()
         .setSeverity(entry.severity === "warning" ? LogSeverity.WARNING : LogSeverity.INFO)
         .setEphemeral(entry.severity === "status")
@@ -48,7 +53,7 @@ export async function sendLog(address: string | undefined, entry: LogEntry): Pro
 
 /** Returns the metadata with the run's token, by which Pulumi authenticates gRPC calls from 3.283 on. */
 export function buildRunMetadata(): Grpc.Metadata {
-    const metadata = new (loadProtocol().Metadata)();
+    const metadata = new (getProtocol().Metadata)();
     const token = process.env.PULUMI_RPC_TOKEN;
     if (token) metadata.set("authorization", `Bearer ${token}`);
     return metadata;
@@ -59,10 +64,13 @@ async function callEngine<Request, Response>(
     { path, requestSerialize, responseDeserialize }: Grpc.MethodDefinition<Request, Response>,
     request: Request,
 ): Promise<Response | undefined> {
-    const { Client, credentials } = loadProtocol();
+    const { Client, credentials } = getProtocol();
     if (address === undefined) throw new Error("Its address is unknown.");
     // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
-    const engine = new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 });
+    const engine = clients.getOrInsertComputed(
+        address,
+        () => new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 }),
+    );
     return new Promise((resolve, reject) => {
         engine.makeUnaryRequest(
             path,
@@ -71,7 +79,6 @@ async function callEngine<Request, Response>(
             request,
             buildRunMetadata(),
             (error, response) => {
-                engine.close();
                 if (error) reject(error);
                 else resolve(response);
             },
@@ -87,6 +94,9 @@ function explainFailure(error: unknown): undefined {
         remedy: `Try again, or upgrade pulumi-portcullis. To skip the check, set ${WITHOUT_STATE}=1 for one run.`,
     });
 }
+
+let protocol: ReturnType<typeof loadProtocol> | undefined;
+const getProtocol = (): ReturnType<typeof loadProtocol> => (protocol ??= loadProtocol());
 
 /** Loads the SDK's modules by hand, so that the build leaves them out of the provider's bundle. */
 function loadProtocol() {
