@@ -67,10 +67,9 @@ async function callEngine<Request, Response>(
     const { Client, credentials } = getProtocol();
     if (address === undefined) throw new Error("Its address is unknown.");
     // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
-    const engine = clients.getOrInsertComputed(
-        address,
-        () => new Client(address, credentials.createInsecure(), { "grpc.enable_http_proxy": 0 }),
-    );
+    const options = { "grpc.enable_http_proxy": 0 };
+    const engine = clients.get(address) ?? new Client(address, credentials.createInsecure(), options);
+    clients.set(address, engine);
     return new Promise((resolve, reject) => {
         engine.makeUnaryRequest(
             path,

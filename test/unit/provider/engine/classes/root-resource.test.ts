@@ -23,12 +23,15 @@ const setVariable = useEnvironment();
 let server: Server;
 let address: string;
 let authorizations: unknown[];
+let senders: string[];
 
 beforeEach(async () => {
     let root = "";
     authorizations = [];
-    const log: handleUnaryCall<unknown, unknown> = ({ metadata }, reply) => {
-        authorizations.push(...metadata.get("authorization"));
+    senders = [];
+    const log: handleUnaryCall<unknown, unknown> = (call, reply) => {
+        authorizations.push(...call.metadata.get("authorization"));
+        senders.push(call.getPeer());
         reply(null, new Empty());
     };
     const get: handleUnaryCall<unknown, unknown> = ({ metadata }, reply) => {
@@ -64,6 +67,11 @@ test.each([
     await readRunningStack(address);
     await sendLog(address, { severity: "warning", text: "Hello." });
     expect(authorizations).toEqual(expected);
+});
+
+test("messages share one connection", async () => {
+    for (const text of ["One.", "Two."]) await sendLog(address, { severity: "info", text });
+    expect(senders).toEqual([expect.stringMatching(/:\d+$/), senders[0]]);
 });
 
 test("a program sets it with its first resource, although Pulumi's SDK has not", async () => {
