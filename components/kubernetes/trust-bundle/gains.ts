@@ -1,6 +1,6 @@
 /** Pairs the arguments of TrustBundle that decide whom pods trust with their deployed values. */
 import { CA_BUNDLE, type ListSettings } from "../../shared/access/gains";
-import { readFlag, readList, readNames, readPairs, readPatterns } from "../../shared/access/setting-values";
+import { readFlag, readNames, readPairs, readPatterns } from "../../shared/access/setting-values";
 import type { BundleSettings } from "./schema";
 
 const ROOTS = { ...CA_BUNDLE, may: "issue certificates that pods trust" };
@@ -12,7 +12,6 @@ const PLACE = {
     read: readNames,
     fix: "declare the new place beside the old one, if need be in a second TrustBundle, and remove the old one once no pod mounts it",
 };
-const STORE = { ...PLACE, read: readList() };
 const SELECTOR = "spec.target.namespaceSelector";
 
 export function compareBundle(args: BundleSettings): ListSettings {
@@ -29,6 +28,6 @@ export function compareBundle(args: BundleSettings): ListSettings {
         ["namespaces", read("bundle", `${SELECTOR}.matchExpressions.0.values`), args.namespaces, PLACE],
         ["configMapName", read("bundle", "metadata.name"), args.configMapName, PLACE],
         ["key", read("bundle", "spec.target.configMap.key"), args.key, PLACE],
-        ["pkcs12Key", read("bundle", "spec.target.additionalFormats.pkcs12.key"), args.pkcs12Key, STORE],
+        ["pkcs12Key", read("bundle", "spec.target.additionalFormats.pkcs12.key"), args.pkcs12Key, PLACE],
     ];
 }

@@ -76,7 +76,7 @@ export const LOCKOUTS: Readonly<Record<string, string>> = {
     "^Ssh\\w+\\.(workerTag|user|callers|readers)$": "They decide who logs in where.",
     "^FederatedCredentials\\.roles\\.\\*\\.(managed|inline)Policies$":
         "A role without policies is no way in.",
-    "^TrustBundle\\.(key|pkcs12Key|configMapName)$": "Pods mount the files by them.",
+    "^TrustBundle\\.(key|configMapName)$": "Pods mount the file by them.",
     "^HsmCluster\\.clientSecurityGroupIds$": "Without it, no client reaches the HSMs.",
     "^VaultAccess\\.(oidc|groups|workloads)\\b":
         "They decide where people and workloads sign in, and with what.",

@@ -236,7 +236,6 @@ const SWAPS: Case[] = [
     ],
     ["the pods' file", "TrustBundle", () => ({}), () => ({ key: "other.pem" })],
     ["Java's trust store", "TrustBundle", () => ({ pkcs12Key: "a.p12" }), () => ({ pkcs12Key: "b.p12" })],
-    ["Java's trust store for none", "TrustBundle", () => ({ pkcs12Key: "a.p12" }), () => ({})],
     ["the pods' ConfigMap", "TrustBundle", () => ({}), () => ({ configMapName: "other" })],
     ["a Vault issuer's CA", "CertIssuers", ...rotate(vaultIssuer)],
     ["a CA for the public ones", "CertIssuers", () => vaultIssuer(files.root), () => vaultIssuer()],
@@ -327,6 +326,7 @@ test.each<Case>([
     ],
     ["another role before the issuer is signed", "VaultPki", () => ({}), () => ({ role: "other" })],
     ["a first trust store for Java", "TrustBundle", () => ({}), () => ({ pkcs12Key: "a.p12" })],
+    ["removing Java's trust store", "TrustBundle", () => ({ pkcs12Key: "a.p12" }), () => ({})],
     ["removing a guard without targets", "FederatedCredentials", breakGlass("a"), () => ({})],
     [
         "a pattern that includes the break-glass role",
