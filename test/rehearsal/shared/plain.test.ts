@@ -66,9 +66,10 @@ describe("the root project by plain pulumi commands", function () {
         if (root) rmSync(root, { recursive: true, force: true });
     });
 
-    it("previews what is to be made, and touches nothing", async () => {
+    it("previews what is to be made, and only reads the account", async () => {
         assert.match((await project.run("preview")).stdout, /\+ 16 to create/);
-        assert.deepEqual(emulator?.calls, []);
+        const writes = emulator?.calls.filter(({ name }) => !name.startsWith("Read"));
+        assert.deepEqual(writes, []);
     });
 
     it("comes up, and prints no secret", async () => {
