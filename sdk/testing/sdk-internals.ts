@@ -1,6 +1,6 @@
 /** Loads the parts of Pulumi's SDK that a mocked update needs, and that the SDK's types leave out. */
 import type * as resourceProto from "@pulumi/pulumi/proto/resource_pb";
-import { loadFromSdk } from "../../provider/engine/classes/internals";
+import { loadFromSdk } from "../../provider/engine/classes/load-from-sdk";
 
 // The casts are safe: every supported version of the SDK has these exports.
 

@@ -1,11 +1,11 @@
 /** Calls the engine from a provider process: for its log, and for its root resource, which shows that a program runs (docs/adr/0053). */
-import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type * as Services from "@pulumi/pulumi/proto/engine_grpc_pb";
 import type * as Messages from "@pulumi/pulumi/proto/engine_pb";
 import { PortcullisError } from "../../shared/errors";
 import type { LogEntry } from "../../shared/text/log-entries";
 import { mayGoWithoutState, WITHOUT_STATE } from "../engine-names";
+import { loadFromSdk } from "./load-from-sdk";
 
 const URN_START = /^urn:pulumi:(.+?)::(.+?)::/;
 /** By the engine's address. A connection costs more than a call, and an idle one does not keep the process alive. */
@@ -16,7 +16,7 @@ const clients = new Map<string, Grpc.Client>();
  * @throws PortcullisError `InvalidConfiguration` if the engine does not answer
  */
 export async function readRunningStack(address: string | undefined): Promise<string | undefined> {
-    const { EngineService, GetRootResourceRequest } = getProtocol();
+    const { EngineService, GetRootResourceRequest } = loadProtocol();
     const response = await callEngine(
         address,
         EngineService.getRootResource,
@@ -28,7 +28,7 @@ export async function readRunningStack(address: string | undefined): Promise<str
 /** Sets the root resource to the stack of a declared resource. Pulumi's SDKs only do so for their older versions. */
 export async function setRootResource(address: string, resourceUrn: string): Promise<void> {
     const [start = "", stack = "", project = ""] = URN_START.exec(resourceUrn) ?? [];
-    const { EngineService, SetRootResourceRequest } = getProtocol();
+    const { EngineService, SetRootResourceRequest } = loadProtocol();
     const request = new SetRootResourceRequest().setUrn(`${start}pulumi:pulumi:Stack::${project}-${stack}`);
     await callEngine(address, EngineService.setRootResource, request).catch(explainFailure);
     // This is a program's only call, and an inline program's process outlives the run.
@@ -41,7 +41,7 @@ export async function setRootResource(address: string, resourceUrn: string): Pro
  * with other events.
  */
 export async function sendLog(address: string | undefined, entry: LogEntry): Promise<void> {
-    const { EngineService, LogRequest, LogSeverity } = getProtocol();
+    const { EngineService, LogRequest, LogSeverity } = loadProtocol();
     const request = new LogRequest()
         .setSeverity(entry.severity === "warning" ? LogSeverity.WARNING : LogSeverity.INFO)
         .setEphemeral(entry.severity === "status")
@@ -53,7 +53,7 @@ export async function sendLog(address: string | undefined, entry: LogEntry): Pro
 
 /** Returns the metadata with the run's token, by which Pulumi authenticates gRPC calls from 3.283 on. */
 export function buildRunMetadata(): Grpc.Metadata {
-    const metadata = new (getProtocol().Metadata)();
+    const metadata = new (loadProtocol().Metadata)();
     const token = process.env.PULUMI_RPC_TOKEN;
     if (token) metadata.set("authorization", `Bearer ${token}`);
     return metadata;
@@ -64,7 +64,7 @@ async function callEngine<Request, Response>(
     { path, requestSerialize, responseDeserialize }: Grpc.MethodDefinition<Request, Response>,
     request: Request,
 ): Promise<Response | undefined> {
-    const { Client, credentials } = getProtocol();
+    const { Client, credentials } = loadProtocol();
     if (address === undefined) throw new Error("Its address is unknown.");
     // The engine is on this machine, but gRPC would otherwise connect through `https_proxy`.
     const options = { "grpc.enable_http_proxy": 0 };
@@ -94,20 +94,16 @@ function explainFailure(error: unknown): undefined {
     });
 }
 
-let protocol: ReturnType<typeof loadProtocol> | undefined;
-const getProtocol = (): ReturnType<typeof loadProtocol> => (protocol ??= loadProtocol());
-
 /** Loads the SDK's modules by hand, so that the build leaves them out of the provider's bundle. */
 function loadProtocol() {
-    const load = createRequire(createRequire(__filename).resolve("@pulumi/pulumi/package.json"));
     // `require` returns `any`, so cast each module to its declared types.
-    const { Client, credentials, Metadata } = load("@grpc/grpc-js") as typeof Grpc;
-    const { EngineService } = load("./proto/engine_grpc_pb") as typeof Services;
+    const { Client, credentials, Metadata } = loadFromSdk("@grpc/grpc-js") as typeof Grpc;
+    const { EngineService } = loadFromSdk("./proto/engine_grpc_pb") as typeof Services;
     return {
         Client,
         credentials,
         Metadata,
         EngineService,
-        ...(load("./proto/engine_pb") as typeof Messages),
+        ...(loadFromSdk("./proto/engine_pb") as typeof Messages),
     };
 }

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from "@jest/globals";
 import { EngineClient, EngineService } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import * as messages from "@pulumi/pulumi/proto/engine_pb";
 import type { handleUnaryCall, Server } from "@grpc/grpc-js";
-import { loadFromSdk } from "../../../../../provider/engine/classes/internals";
+import { loadFromSdk } from "../../../../../provider/engine/classes/load-from-sdk";
 import {
     readRunningStack,
     sendLog,
